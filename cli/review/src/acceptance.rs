@@ -2,10 +2,11 @@
 
 use std::borrow::Cow;
 use std::cell::LazyCell;
-use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::collections::{BTreeMap, BTreeSet};
 use std::str::FromStr;
 
 use plangate_base::digest::Digest;
+use plangate_base::hashing::HashSet;
 use plangate_findings::{code, quote};
 use plangate_overview::{Fact, FactKind, FindingId, PlanSummary, Subject, Weight};
 use plangate_plan::json::{ReadResult, Reader};

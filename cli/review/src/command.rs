@@ -1,6 +1,6 @@
 //! Runs a review from its arguments to its exit code.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
 use std::io::{IsTerminal as _, Write as _};
 use std::mem::ManuallyDrop;
 use std::path::Path;
@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::time::SystemTime;
 
 use plangate_base::display::{inert, inert_json};
+use plangate_base::hashing::HashMap;
 use plangate_base::time::Timestamp;
 use plangate_files::FileError;
 use plangate_files::policy_file::read_policy;
@@ -161,7 +162,7 @@ fn read_prices(path: &Path) -> Result<Prices, FileError> {
 /// A plan file and its JSON count once. As two plans, each would overwrite the other's objects.
 fn judge_all(judge: &Judge, inputs: &[LoadedInput], errors: &mut Vec<FileError>) -> Vec<JudgedPlan> {
     let may_have_twins = inputs.iter().any(|one| one.input.is_binary) && inputs.iter().any(|one| !one.input.is_binary);
-    let mut unpaired = HashMap::<_, Vec<&PlanInput>>::new();
+    let mut unpaired = HashMap::<_, Vec<&PlanInput>>::default();
     let mut plans = Vec::new();
 
     for loaded @ LoadedInput { input, .. } in inputs {

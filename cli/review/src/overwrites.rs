@@ -1,7 +1,6 @@
 //! Finds the AWS objects that one plan creates, imports or deletes while another one manages them.
 
-use std::collections::HashMap;
-
+use plangate_base::hashing::HashMap;
 use plangate_findings::Finding;
 use plangate_plan::document::PlanDocument;
 use plangate_policy_checks::objects::{Claim, claims, managed_after_apply};
@@ -34,7 +33,7 @@ impl PlanObjects {
 
 /// Returns the findings of each named plan.
 pub(crate) fn find(plans: &[(&String, &PlanObjects)]) -> Vec<Vec<Finding>> {
-    let mut owners = HashMap::<_, Vec<_>>::new();
+    let mut owners = HashMap::<_, Vec<_>>::default();
     for (name, objects) in plans {
         objects.managed.iter().for_each(|one| owners.entry(one.object).or_default().push((name, &one.address)));
     }

@@ -1,8 +1,8 @@
 //! Maps the addresses of a plan to the lines that a pull request can annotate.
 
-use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
+use plangate_base::hashing::HashMap;
 use plangate_bundle::WorkingDirectory;
 use plangate_overview::SourceLine;
 use plangate_plan::address::block_of_address;
@@ -33,7 +33,7 @@ impl SourceMap {
         let downloads = root.join(data_directory()).canonicalize().ok();
         let unit = unit_of(&root);
 
-        let (mut blocks, mut root_file) = (HashMap::new(), None);
+        let (mut blocks, mut root_file) = (HashMap::default(), None);
         for (prefix, mut file, body) in directory.files() {
             if let Some(unit) = unit {
                 // The cache has copies of the unit's own files.
@@ -68,6 +68,9 @@ impl SourceMap {
 
     /// Returns the line of the argument, or else of its block, or else of the nearest module call.
     pub(crate) fn locate(&self, address: &str, path: Option<&str>) -> Option<SourceLine> {
+        if self.blocks.is_empty() {
+            return self.unit.clone();
+        }
         let address = block_of_address(address);
         let Some(block) = self.blocks.get(&address).or_else(|| self.blocks.get(&format!("output.{address}"))) else {
             let mut calls = address.rmatch_indices('.').filter_map(|(end, _)| self.blocks.get(address.get(..end)?));

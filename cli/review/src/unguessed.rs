@@ -2,8 +2,7 @@
 //! if files are missing, and the outputs of other states and plans. The plan is judged once more with these values, and only the codes,
 //! places and severities of that result are kept. Known secrets are redacted both times.
 
-use std::collections::HashMap;
-
+use plangate_base::hashing::HashMap;
 use plangate_findings::{Detail, FindingRecord, ForbidMatch, filter_path};
 use plangate_overview::{Judged, KnownSeverity, explain_all};
 use plangate_plan::address::block_of_address;

@@ -1,9 +1,10 @@
 //! The output of `--sarif`: SARIF 2.1.0, with the properties that GitHub code scanning requires.
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::BTreeSet;
 
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use plangate_base::display::capital;
+use plangate_base::hashing::HashSet;
 use plangate_overview::{FactKind, Finding, PlanSummary, ReviewSummary, Severity, SourceLine};
 use serde_json::{Value, json};
 
@@ -65,7 +66,7 @@ fn annotations<'a>(summary: &'a PlanSummary<'_>, plan: &JudgedPlan) -> Vec<Annot
     let fallback = plan.sources.root.clone().unwrap_or_else(plan_file);
     let mut all = Vec::new();
     let mut add = |rule, severity: Severity, text: &str, mut sources: Vec<SourceLine>, finding| {
-        let mut seen = HashSet::new();
+        let mut seen = HashSet::default();
         sources.retain(|source| seen.insert(source.clone()));
         sources.extend(seen.is_empty().then(|| fallback.clone()));
 
@@ -80,7 +81,7 @@ fn annotations<'a>(summary: &'a PlanSummary<'_>, plan: &JudgedPlan) -> Vec<Annot
     };
 
     for finding in summary.all_findings() {
-        let mut addresses = HashSet::new();
+        let mut addresses = HashSet::default();
         let subjects = finding.subjects.iter().filter(|subject| addresses.insert(&subject.address));
         let sources = subjects.filter_map(|subject| subject.source.clone()).collect();
         add(

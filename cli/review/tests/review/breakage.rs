@@ -41,6 +41,23 @@ fn a_value_that_only_a_guess_redacts_keeps_its_severity_and_shows_no_limit() {
 }
 
 #[test]
+fn a_text_that_reads_like_a_reference_names_no_resource() {
+    let rule = json!({ "from_port": 443, "to_port": 443, "protocol": "tcp", "cidr_blocks": ["10.0.0.0/16"] });
+    let group = json!({ "id": "sg-1", "ingress": [rule] });
+    for (id, expected) in [("sg-1", true), ("⟨aws_security_group.a⟩", false)] {
+        let separate = json!({ "security_group_id": id, "ip_protocol": "-1", "cidr_ipv4": "10.1.0.0/16" });
+        let mut plan = plan([
+            row("aws_security_group.a", "no-op", &group, &group),
+            create("aws_vpc_security_group_ingress_rule.a", &separate),
+        ]);
+        let block = json!({ "address": "aws_security_group.a", "mode": "managed", "type": "aws_security_group", "name": "a",
+            "expressions": { "ingress": { "constant_value": [rule] } } });
+        plan["configuration"] = json!({ "root_module": { "resources": [block] } });
+        assert_eq!(Project::with_plan(&plan).review("- --json").out.contains("rules-conflict"), expected, "{id}");
+    }
+}
+
+#[test]
 fn inline_rules_conflict_with_a_separate_one_unless_their_changes_are_ignored() {
     let rule = json!({ "from_port": 443, "to_port": 443, "protocol": "tcp", "cidr_blocks": ["10.0.0.0/16"] });
     let group = json!({ "id": "sg-1", "ingress": [rule] });

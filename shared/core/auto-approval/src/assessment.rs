@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
-use plangate_policy_checks::policy_documents::PolicyDocuments;
+use plangate_policy_checks::index::WorkspaceIndex;
 use plangate_policy_checks::revisions::{is_release_replacement, is_revision};
 use plangate_redacted_plan::{Attribute, RedactedPlanView, ResourceChange, Shown};
 
@@ -84,11 +84,7 @@ impl<'a> Accepted<'a> {
         accepted
     }
 
-    pub(crate) fn assess<'r>(
-        &self,
-        resource: &'r Resource<'_>,
-        documents: &PolicyDocuments<'_, '_>,
-    ) -> Assessment<'r, 'a> {
+    pub(crate) fn assess<'r>(&self, resource: &'r Resource<'_>, index: &WorkspaceIndex<'_, '_>) -> Assessment<'r, 'a> {
         let (address, details) = (&*resource.address, &resource.details);
         if details.deposed.is_some() {
             // It has the address of the object in use, so a rule cannot tell them apart.
@@ -97,7 +93,7 @@ impl<'a> Accepted<'a> {
         if let Some(rule) = self.resources.get(address) {
             return Assessment::Accepted(rule);
         }
-        if documents.is_known_read(resource) {
+        if index.is_known_read(resource) {
             return Assessment::WithoutEffect;
         }
         let is_like_update = resource.actions == Actions::Update
@@ -111,7 +107,7 @@ impl<'a> Accepted<'a> {
             let part = match self.attributes.get(&(address, attribute.path.as_str())) {
                 Some(rule) => Part::Accepted(rule),
                 None if resource.kind.starts_with("aws_") && only_blanks_differ(attribute) => Part::WithoutEffect,
-                None if documents.keeps_policy(resource, attribute) => Part::WithoutEffect,
+                None if index.keeps_policy(resource, attribute) => Part::WithoutEffect,
                 None => Part::Left,
             };
             (attribute.path.as_str(), part)

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use plangate_plan::actions::Actions;
-use plangate_policy_checks::policy_documents::PolicyDocuments;
+use plangate_policy_checks::index::WorkspaceIndex;
 use plangate_policy_checks::subject_key;
 use plangate_redacted_plan::RedactedPlanView;
 
@@ -38,7 +38,7 @@ pub struct Change<'v> {
 
 /// Lists the changes of a plan, in its order. Also returns whether the reviewer `rules` approves all of the plan.
 pub fn list<'v>(view: &'v RedactedPlanView<'_>, accepted: &[Acceptance]) -> (Vec<Change<'v>>, bool) {
-    let (accepted, documents, drifted) = (Accepted::of(accepted), PolicyDocuments::of(view), drifted(view));
+    let (accepted, index, drifted) = (Accepted::of(accepted), WorkspaceIndex::new(view), drifted(view));
     let mut parts: Vec<(Cow<'v, str>, _, Subject<'v>, Part<'_>)> = Vec::new();
 
     for resource in &view.resources {
@@ -46,7 +46,7 @@ pub fn list<'v>(view: &'v RedactedPlanView<'_>, accepted: &[Acceptance]) -> (Vec
         let mut add = |subject, part| {
             parts.push((address.into(), deposed, subject, if drifted.contains(address) { Part::Left } else { part }));
         };
-        let whole = match accepted.assess(resource, &documents) {
+        let whole = match accepted.assess(resource, &index) {
             Assessment::Attributes(attributes) => {
                 attributes.into_iter().for_each(|(path, part)| add(Subject::Attribute(path), part));
                 continue;

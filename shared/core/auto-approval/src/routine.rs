@@ -1,7 +1,6 @@
 //! Asks the built-in rule sets which changes are routine. That is for display: an auto-approval evaluates the whole plan.
 
-use std::collections::{HashMap, HashSet};
-
+use plangate_base::hashing::{HashMap, HashSet};
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
 use plangate_records::rule_sets::{NamedSet, ReviewRules};
@@ -26,9 +25,9 @@ pub fn accepted(
         origins.flat_map(|origin| origin.referred.all()).map(|one| one.address.as_str()).collect();
     needed.extend(plan.resources.iter().filter(|one| one.details.deposed.is_some()).map(|one| one.address.as_ref()));
 
-    let (mut firsts, mut twins, mut kept) = (HashMap::new(), HashMap::<&str, Vec<&str>>::new(), Vec::new());
+    let (mut firsts, mut twins, mut kept) = (HashMap::default(), HashMap::<&str, Vec<&str>>::default(), Vec::new());
     let rules = ReviewRules::for_routine(sets);
-    let mut named_types = HashMap::new();
+    let mut named_types = HashMap::default();
     for resource in &plan.resources {
         let address = resource.address.as_ref();
         let kind = plangate_catalog::canonical(&resource.kind);

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_base::display::list_some;
 use plangate_plan::canonical::write_string;
 use plangate_policy::CustomRules;
-use plangate_policy_checks::policy_documents::PolicyDocuments;
+use plangate_policy_checks::index::WorkspaceIndex;
 use plangate_records::automated_review::Cause;
 use plangate_records::automated_review::verdict::{Judgement, LONGEST_NOTE, MOST_FINDINGS, Remark, Severity};
 use plangate_records::rule_sets::{RELEASE_RULES, ReviewRules};
@@ -120,9 +120,9 @@ pub fn verdict(view: &RedactedPlanView<'_>, accepted: &[Acceptance]) -> String {
         tally.object(None, note.to_owned());
     }
     let accepted = Accepted::of(accepted);
-    let documents = PolicyDocuments::of(view);
+    let index = WorkspaceIndex::new(view);
     for resource in &view.resources {
-        tally.resource(&resource.address, accepted.assess(resource, &documents));
+        tally.resource(&resource.address, accepted.assess(resource, &index));
     }
     for output in view.outputs.iter().filter(|output| !output.actions.is_no_op()) {
         match accepted.outputs.get(&*output.name) {

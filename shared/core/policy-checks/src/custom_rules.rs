@@ -60,7 +60,7 @@ pub(super) fn check(
     projection: &RedactedPlan,
     findings: &mut Vec<Finding>,
 ) -> RuleWarnings {
-    let view = projection.for_checks().view().ok();
+    let view = projection.for_checks().expose().ok();
     let input = view.and_then(|view| rule_input(view, document, projection.addresses()));
     let (Some(view), Some(input)) = (view, input) else {
         findings.push(Finding::plan(FindingCode::CustomRuleError));

@@ -1,9 +1,9 @@
 //! Describes findings from the projection, and orders them by severity.
 
-use std::cell::LazyCell;
+use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
-use plangate_findings::{Detail, FindingCode, FindingRecord, Grade, Severity, other_workspaces_use};
+use plangate_findings::{Detail, Finding, FindingCode, FindingRecord, Grade, Severity, other_workspaces_use};
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
 
@@ -15,7 +15,9 @@ use crate::object_name::ObjectName;
 use crate::objects::Sentences;
 use crate::revisions::reads_as_revision;
 use crate::sentence::{Sentence, say};
-use crate::{access, breakage, frozen_values, harm, hidden_denials, permissions, sides};
+use crate::sides::Change;
+use crate::subject::Resource;
+use crate::{access, breakage, frozen_values, harm, hidden_denials, permissions};
 
 const PLAN_ROLE_REMEDY: &str = "Name the apply role or your administrators instead of `aws_caller_identity`";
 const EKS: &str = " (EKS module: `enable_cluster_creator_admin_permissions = false`, `access_entries`, \
@@ -61,143 +63,194 @@ pub fn describe<'f>(
     account: Option<&str>,
 ) -> Vec<Described<'f>> {
     // Each result says whether the steps have lasted until it.
-    StepBudget::run(|budget| describe_within(findings, index, account, budget)).found
+    let describe_all = |budget: &StepBudget| {
+        let mut describer = Describer::new(findings, index, account, budget);
+        findings.iter().map(|finding| describer.describe(finding)).collect()
+    };
+    StepBudget::run(describe_all).found
 }
 
-fn describe_within<'f>(
-    findings: &'f [FindingRecord],
-    index: Option<&WorkspaceIndex<'_, '_>>,
-    account: Option<&str>,
-    budget: &StepBudget,
-) -> Vec<Described<'f>> {
-    let resource_of = |finding: &'f FindingRecord| {
-        let subject = finding.object()?;
-        let mut at_address = index?.at_address(subject.0);
+/// Keeps what the findings of one plan share.
+struct Describer<'d> {
+    index: Option<&'d WorkspaceIndex<'d, 'd>>,
+    account: Option<&'d str>,
+    budget: &'d StepBudget,
+    /// Better words must not use up the steps on which grades depend.
+    budget_for_words: StepBudget,
+    objects: Option<Sentences<'d, 'd>>,
+    later_reads: permissions::LaterReads,
+    losses: OnceCell<Losses<'d>>,
+    has_cluster: OnceCell<bool>,
+    tables: harm::Tables<'d>,
+    /// Both sides of the last resource.
+    sides: Option<(&'d Resource<'d>, [Value<'d>; 2])>,
+}
+
+impl<'d> Describer<'d> {
+    fn new(
+        findings: &'d [FindingRecord],
+        index: Option<&'d WorkspaceIndex<'d, 'd>>,
+        account: Option<&'d str>,
+        budget: &'d StepBudget,
+    ) -> Self {
+        Self {
+            index,
+            account,
+            budget,
+            budget_for_words: budget.another(),
+            objects: index.map(Sentences::of),
+            later_reads: permissions::LaterReads::new(findings, index),
+            losses: OnceCell::new(),
+            has_cluster: OnceCell::new(),
+            tables: harm::Tables::default(),
+            sides: None,
+        }
+    }
+
+    fn describe<'f>(&mut self, finding: &'f FindingRecord) -> Described<'f> {
+        let resource = self.resource_of(finding);
+        let real = finding.to_real_finding();
+        let description = real.as_ref().and_then(|real| self.description(finding, real, resource));
+
+        let mut described =
+            Described { finding, description: None, object: None, is_over_budget: self.budget.has_given_up() };
+        let Some(description) = description else { return described };
+        let is_about_itself = FindingCode::of_code(&finding.reason).is_some_and(FindingCode::is_about_objects)
+            || finding.detail().is_some_and(|detail| detail.is_about_users());
+        described.object =
+            resource.map(if is_about_itself { ObjectName::from_resource } else { ObjectName::from_target });
+        described.description = Some(described.object.iter().fold(description, Description::name_object));
+        described
+    }
+
+    fn resource_of(&self, finding: &FindingRecord) -> Option<&'d Resource<'d>> {
+        let (index, subject) = (self.index?, finding.object()?);
+        let mut at_address = index.at_address(subject.0);
         match (at_address.next(), at_address.next()) {
             // Before 0.7, most findings about a deposed object lack its key.
             (only, None) if subject.1.is_none() => only,
-            _ => index?.resource(subject),
+            _ => index.resource(subject),
         }
-    };
-    let has_cluster =
-        index.is_some_and(|index| index.plan.resources.iter().any(|one| one.kind.starts_with("aws_eks_")));
-    // Better words must not use up the steps on which grades depend.
-    let budget_for_words = budget.another();
-    let origins = index.map(|index| Origins::of(index, account, budget));
-    let objects = index.map(Sentences::of);
-    let losses = LazyCell::new(|| index.map(|index| Losses::from_index(index, budget)).unwrap_or_default());
-    let later_reads = permissions::LaterReads::new(findings, index);
-    let mut tables = harm::Tables::default();
-    let mut last = None;
-    let mut description = |finding: &'f FindingRecord| {
-        let real = finding
-            .to_real_finding()
-            .filter(|real| !matches!(real.detail, Some(Detail::UsedBy(_) | Detail::WritesMetricOf(_))))?;
-        let reason = Some(real.reason).filter(|reason| reason.is_described())?;
-        if reason == FindingCode::PlanRoleGranted {
-            let text = say!("plan-role", "Unreviewed plans gain access to the resource, through the plan role");
-            let text = text.about(Sentence::ANY_OWNER);
-            let remedy = [PLAN_ROLE_REMEDY, if has_cluster { EKS } else { "" }].concat();
-            return Some(Description::ungraded(text).with_remedy(Sentence::new(
-                "name-apply-role",
-                &[&has_cluster],
-                remedy,
-            )));
+    }
+
+    fn description(
+        &mut self,
+        finding: &FindingRecord,
+        real: &Finding,
+        resource: Option<&'d Resource<'d>>,
+    ) -> Option<Description> {
+        if real.reason == FindingCode::ProtectedReplaced
+            && finding.path.is_none()
+            && resource.is_some_and(reads_as_revision)
+        {
+            let text = say!("new-revision", "A new revision of {OBJECT} requires manual approval", OBJECT);
+            return Some(Description::graded(text, []).with_severity(Severity::Low));
         }
-        let subject = finding.object()?;
-        let resource = resource_of(finding)?;
-        let is_in_use = resource.details.deposed.is_none();
-        if let Some(Detail::UsedElsewhere(count)) = real.detail {
-            return Some(Description::ungraded(say!(
-                "used-elsewhere",
-                "{users} {OBJECT}",
-                users = other_workspaces_use(count),
-                OBJECT
-            )));
+        let of_record = self.later_reads.describe(finding).or_else(|| permissions::describe(finding));
+        let of_record =
+            of_record.or_else(|| frozen_values::describe(finding)).or_else(|| hidden_denials::describe(finding));
+        if of_record.is_some() || !real.reason.is_described() {
+            return of_record;
         }
-        if real.detail == Some(Detail::UnknownName) {
-            return Some(Description::unseen("name an existing object").with_severity(Severity::Medium));
+
+        match (real.reason, &real.detail, resource) {
+            (_, Some(Detail::UsedBy(_) | Detail::WritesMetricOf(_)), _) => None,
+            (FindingCode::PlanRoleGranted, ..) => Some(self.of_plan_role()),
+            (_, _, None) => None,
+            (_, Some(Detail::UsedElsewhere(count)), _) => {
+                let users = other_workspaces_use(*count);
+                Some(Description::ungraded(say!("used-elsewhere", "{users} {OBJECT}", users, OBJECT)))
+            }
+            (_, Some(Detail::UnknownName), _) => {
+                Some(Description::unseen("name an existing object").with_severity(Severity::Medium))
+            }
+            (reason, Some(Detail::Breaks(rule)), Some(resource)) => breakage::describe(reason, rule, resource),
+            (FindingCode::AccessReduced, detail, Some(resource)) => {
+                let found =
+                    self.losses().describe_reduction(&resource.address, detail.as_ref().and_then(Detail::attribute));
+                Some(found.unwrap_or_else(|| {
+                    Description::reduction(say!("takes-some-access", "{OBJECT} takes some access away", OBJECT))
+                }))
+            }
+            (reason, ..) if reason.is_breakage() => None,
+            (reason, _, Some(resource)) if reason.is_about_objects() => {
+                self.objects.as_ref()?.describe(finding, resource)
+            }
+            (_, _, Some(resource)) => self.of_values(real, resource),
         }
-        if let Some(Detail::Breaks(rule)) = &real.detail {
-            return breakage::describe(reason, rule, resource);
+    }
+
+    fn of_plan_role(&self) -> Description {
+        let is_of_cluster = |one: &Resource<'_>| one.kind.starts_with("aws_eks_");
+        let has_cluster = *self
+            .has_cluster
+            .get_or_init(|| self.index.is_some_and(|index| index.plan.resources.iter().any(is_of_cluster)));
+        let text = say!("plan-role", "Unreviewed plans gain access to the resource, through the plan role");
+        let remedy = [PLAN_ROLE_REMEDY, if has_cluster { EKS } else { "" }].concat();
+        Description::ungraded(text.about(Sentence::ANY_OWNER)).with_remedy(Sentence::new(
+            "name-apply-role",
+            &[&has_cluster],
+            remedy,
+        ))
+    }
+
+    /// Describes a finding about access or harm.
+    fn of_values(&mut self, finding: &Finding, resource: &'d Resource<'d>) -> Option<Description> {
+        let Self { account, budget, .. } = *self;
+        let origins = Origins::of(self.index?, account, budget);
+        self.sides.take_if(|(known, _)| !std::ptr::eq(*known, resource));
+        self.sides.get_or_insert_with(|| (resource, origins.sides(resource)));
+        let (_, [before, after]) = self.sides.as_ref()?;
+        let change = Change { kind: &resource.kind, actions: &resource.actions, before, after };
+
+        let path = finding.detail.as_ref().and_then(Detail::attribute);
+        let of_harm = harm::describe(change, self.tables.of(&resource.kind), finding.reason, path, budget);
+        if finding.reason == FindingCode::AccessLost {
+            return Some(self.of_loss(finding, resource, change, of_harm));
         }
-        if reason == FindingCode::AccessReduced {
-            let general =
-                || Description::reduction(say!("takes-some-access", "{OBJECT} takes some access away", OBJECT));
-            return Some(losses.describe_reduction(subject.0, finding.attribute().as_deref()).unwrap_or_else(general));
+        if finding.reason.is_harm() {
+            return of_harm;
         }
-        if reason.is_breakage() {
-            return None;
+
+        let found = of_harm
+            .or_else(|| origins.describe(resource, change, path))
+            .or_else(|| access::describe_visible_part(resource, path?, account, budget))
+            .unwrap_or_else(|| access::describe(change, path, account, budget));
+        let found = access::with_context(found, change, path, account, &self.budget_for_words);
+        let is_compared = resource.details.deposed.is_none() && access::losses::gives_access(&resource.kind);
+        Some(if is_compared { self.losses().correct(resource, path, found) } else { found })
+    }
+
+    fn of_loss(
+        &self,
+        finding: &Finding,
+        resource: &Resource<'_>,
+        change: Change<'_>,
+        of_harm: Option<Description>,
+    ) -> Description {
+        let mut all: Vec<Description> = of_harm.into_iter().collect();
+        if resource.details.deposed.is_none() {
+            all.extend(self.losses().describe(&resource.address, finding.detail.as_ref().and_then(Detail::attribute)));
         }
-        if reason.is_about_objects() {
-            return objects.as_ref()?.describe(finding, resource);
-        }
-        let attribute = finding.attribute();
-        let path = attribute.as_deref();
-        let origins = origins.as_ref()?;
-        last.take_if(|(known, _)| *known != subject);
-        let (_, [before, after]) = &*last.get_or_insert_with(|| (subject, origins.sides(resource)));
-        let change = sides::Change { kind: &resource.kind, actions: &resource.actions, before, after };
-        let of_harm = harm::describe(change, tables.of(&resource.kind), reason, path, budget);
-        if reason == FindingCode::AccessLost {
-            let lost = Description::joined(
-                of_harm.into_iter().chain(losses.describe(subject.0, path).filter(|_| is_in_use)).collect(),
-            );
-            if lost.is_none()
-                && resource.actions == Actions::Update
-                && [before, after].into_iter().any(Value::has_redacted)
-            {
-                return Some(Description::unseen("take access away"));
+        let is_redacted = || change.before.has_redacted() || change.after.has_redacted();
+        let lost = match Description::joined(all) {
+            Some(lost) => lost,
+            None if resource.actions == Actions::Update && is_redacted() => {
+                return Description::unseen("take access away");
             }
             // The policy that an attachment brings can be an unchanged resource.
-            let general = if resource.actions.creates() {
-                say!("brings-denials", "{OBJECT} gets a policy with new denials", OBJECT)
-            } else {
-                say!("takes-access", "{OBJECT} takes access away", OBJECT)
-            };
-            let lost = lost.unwrap_or_else(|| Description::loss(general));
-            let is_minor = matches!(real.detail, Some(Detail::MinorLoss | Detail::MinorLossIn(_)));
-            return Some(if is_minor { lost.with_severity(Severity::Medium) } else { lost });
-        }
-        let of_partial_values = || {
-            if reason.is_harm() {
-                return None;
+            None if resource.actions.creates() => {
+                Description::loss(say!("brings-denials", "{OBJECT} gets a policy with new denials", OBJECT))
             }
-            let of_unknown = origins.describe(resource, change, path);
-            of_unknown.or_else(|| access::describe_visible_part(resource, path?, account, budget))
+            None => Description::loss(say!("takes-access", "{OBJECT} takes access away", OBJECT)),
         };
-        let found =
-            of_harm.or_else(of_partial_values).unwrap_or_else(|| access::describe(change, path, account, budget));
-        if reason.is_harm() {
-            return Some(found);
-        }
-        let found = access::with_context(found, change, path, account, &budget_for_words);
-        Some(if is_in_use && access::losses::gives_access(&resource.kind) {
-            losses.correct(resource, path, found)
-        } else {
-            found
-        })
-    };
-    let described = |finding: &'f FindingRecord| {
-        let resource = resource_of(finding);
-        let is_replaced = finding.reason == FindingCode::ProtectedReplaced.code() && finding.path.is_none();
-        let description = if is_replaced && resource.is_some_and(reads_as_revision) {
-            let text = say!("new-revision", "A new revision of {OBJECT} requires manual approval", OBJECT);
-            Some(Description::graded(text, []).with_severity(Severity::Low))
-        } else {
-            let of_permissions = later_reads.describe(finding).or_else(|| permissions::describe(finding));
-            let of_reads = || frozen_values::describe(finding).or_else(|| hidden_denials::describe(finding));
-            of_permissions.or_else(of_reads).or_else(|| description(finding))
-        };
+        let is_minor = matches!(finding.detail, Some(Detail::MinorLoss | Detail::MinorLossIn(_)));
+        if is_minor { lost.with_severity(Severity::Medium) } else { lost }
+    }
 
-        let is_about_itself = FindingCode::of_code(&finding.reason).is_some_and(FindingCode::is_about_objects)
-            || finding.detail().is_some_and(|detail| detail.is_about_users());
-        let name = if is_about_itself { ObjectName::from_resource } else { ObjectName::from_target };
-        let object = resource.filter(|_| description.is_some()).map(name);
-        let description = description.map(|description| object.iter().fold(description, Description::name_object));
-        Described { finding, description, object, is_over_budget: budget.has_given_up() }
-    };
-    findings.iter().map(described).collect()
+    fn losses(&self) -> &Losses<'d> {
+        self.losses.get_or_init(|| self.index.map(|index| Losses::from_index(index, self.budget)).unwrap_or_default())
+    }
 }
 
 impl Described<'_> {

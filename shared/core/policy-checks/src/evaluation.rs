@@ -4,14 +4,13 @@ use plangate_findings::{Finding, FindingCode, FindingRecord, PolicyChecksRecord,
 use plangate_plan::address::type_of_address;
 use plangate_plan::document::{DocumentError, PlanDocument, Row};
 use plangate_policy::{Policy, useless_patterns};
-use plangate_redacted_plan::{RedactedPlan, RedactedPlanView};
+use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::{PlainCredential, RedactionPolicy, plain_credentials};
 
 use crate::access::{StepBudget, over_budget};
-use crate::consequences::consequences;
-use crate::describe::{Descriptions, describe};
+use crate::describe::Descriptions;
 use crate::hidden_values::{self, HiddenValues};
-use crate::index::WorkspaceIndex;
+use crate::rating::{RatedConsequences, Rater};
 use crate::selection::Found;
 use crate::{
     Checks, Eligible, GuardContext, Outcome, Pass, RuleEngine, approvals, check_document, custom_rules, forbid, ranking,
@@ -47,8 +46,7 @@ pub(crate) struct Evaluated {
 
 impl<'e> Evaluation<'e> {
     pub(crate) fn run(&self) -> Evaluated {
-        let Self { policy, context, .. } = *self;
-        let projection = self.projection();
+        let Self { policy, context, shown: projection, .. } = *self;
         let withheld = policy.withhold().ok();
         let redactions = &withheld.clone().unwrap_or_default();
 
@@ -103,11 +101,6 @@ impl<'e> Evaluation<'e> {
         Evaluated { outcome, descriptions, hidden, credentials, redactions: withheld }
     }
 
-    /// The redacted plan that the checks judge.
-    fn projection(&self) -> Option<&'e RedactedPlan> {
-        self.shown.map(RedactedPlan::for_checks)
-    }
-
     fn rows(&self) -> &'e [Row<'e>] {
         self.document.map_or(&[], |document| &document.planned().rows)
     }
@@ -121,7 +114,7 @@ impl<'e> Evaluation<'e> {
             findings.push(Finding::plan(FindingCode::GuardrailError));
         }
 
-        let size = self.projection().map_or(0, |projection| projection.bytes().len());
+        let size = self.shown.map_or(0, |projection| projection.for_checks().size());
         if u64::try_from(size).is_ok_and(|size| size > policy.projection_budget_bytes) {
             // A redacted plan over budget is not given to the custom rules either.
             findings.push(Finding::plan(FindingCode::ProjectionOverBudget));
@@ -138,9 +131,7 @@ impl<'e> Evaluation<'e> {
         rule_warnings: RuleWarnings,
         hidden: &HiddenValues,
     ) -> (Outcome, Descriptions) {
-        let policy = self.policy;
-        let projection = self.projection();
-        let account = self.context.account.as_deref();
+        let Self { policy, shown: projection, .. } = *self;
 
         // A finding shows no more than the redacted plan: an address may contain a masked string.
         let displayed = |address: &str| projection.map(|made| made.addresses().displayed(address).to_owned());
@@ -158,43 +149,35 @@ impl<'e> Evaluation<'e> {
         let needs_view =
             needs_consequences || ((is_graded || is_recorded) && shown.iter().any(|one| one.reason.is_described()));
 
-        let view = if needs_view { projection.and_then(|made| made.view().ok()) } else { None };
-        let index = view.map(WorkspaceIndex::new);
-        let records: Vec<FindingRecord> = shown.iter().map(FindingRecord::with_whole_address).collect();
-        let described = describe(&records, index.as_ref(), account);
-        let mut is_over_budget = described.iter().any(|one| one.is_over_budget);
-        let mut effects = Vec::new();
+        let plan = if needs_view { projection.map(RedactedPlan::for_checks) } else { None };
+        let rater = Rater::new(plan, self.context.account.as_deref());
+        let has_entries = !(policy.approvals.is_empty() && policy.forbid.is_empty());
+        let rated = if needs_view || has_entries { shown.as_slice() } else { &[] };
+        let records: Vec<FindingRecord> = rated.iter().map(FindingRecord::with_whole_address).collect();
+        let (ratings, descriptions) = rater.rate(&records);
+        let mut is_over_budget = ratings.iter().any(|one| one.is_over_budget);
+        let mut consequences = RatedConsequences::new();
         if needs_consequences {
-            is_over_budget |= hidden.is_over_budget;
-            if let Some(index) = &index {
-                let all = consequences(index, account);
-                is_over_budget |= all.is_over_budget;
-                effects = all.found;
-            }
+            let rated = rater.rate_consequences();
+            is_over_budget |= hidden.is_over_budget || rated.is_over_budget;
+            consequences = rated.found;
         }
         if is_over_budget && !findings.contains(&over_budget()) {
             return self.ineligible(&[findings, &[over_budget()]].concat(), rule_warnings, hidden);
         }
 
-        let has_entries = !(policy.approvals.is_empty() && policy.forbid.is_empty());
-        let found = if has_entries { Found::all(self.document.ok(), findings, &described) } else { Vec::new() };
+        let found = if has_entries { Found::all(self.document.ok(), findings, &ratings) } else { Vec::new() };
         let approvals = approvals::required(policy, &found);
         let forbid = forbid::matches(policy, self.rows(), &found, projection);
 
-        let mut ranked: Vec<(Finding, _)> =
-            shown.into_iter().zip(ranking::ranks(&described, &effects, hidden)).collect();
+        let ranks = if is_ranked { ranking::ranks(&records, &ratings, consequences, hidden) } else { Vec::new() };
+        let mut ranked: Vec<_> = shown.into_iter().enumerate().map(|(at, one)| (one, ranks.get(at))).collect();
         ranked.sort_unstable();
         ranked.dedup_by(|(one, _), (other, _)| one == other);
-        if is_ranked {
-            ranked.sort_by_key(|(_, rank)| *rank);
-        }
+        ranked.sort_by_key(|(_, rank)| *rank);
         let findings = ranked.into_iter().map(|(finding, _)| finding).collect();
 
-        // A sentence can quote any text of its view, so people get it only if they may see all of that view.
-        let is_shown =
-            view.is_some_and(RedactedPlanView::is_public) && self.shown.is_some_and(|shown| !shown.omits_texts());
-        let descriptions =
-            if is_shown && !is_over_budget { Descriptions::new(described) } else { Descriptions::default() };
+        let descriptions = if is_over_budget { Descriptions::default() } else { descriptions };
         (Outcome::Ineligible { findings, approvals, forbid, rule_warnings }, descriptions)
     }
 }

@@ -5,6 +5,7 @@
 //! | the subject of a finding, or a reference | its change | [`WorkspaceIndex::resource`], [`WorkspaceIndex::in_use`] |
 //! | the values of a resource | the destroyed objects that they name | `destroyed_named_by` |
 //! | a type and a name, or an ARN | whether that object comes or goes | `Lifetimes` |
+//! | an unknown policy | the text that its document gives | [`WorkspaceIndex::keeps_policy`], `policy_of` |
 //! | an id, an ARN or a name | any resource, its owner and its parts | [`Directory`] |
 //!
 //! Each part is built when it is first asked, so a small question stays cheap.
@@ -12,10 +13,11 @@
 mod directory;
 mod entry;
 mod lifetimes;
+mod policy_documents;
 mod supplement;
 
-use std::cell::OnceCell;
-use std::collections::BTreeSet;
+use std::cell::{OnceCell, RefCell};
+use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_redacted_plan::{NameSearch, Names, RedactedPlanView};
 
@@ -24,6 +26,8 @@ pub use directory::{Directory, Owner};
 pub use entry::Entry;
 pub(crate) use entry::{name_attributes, visible_text};
 pub(crate) use lifetimes::Lifetimes;
+pub use plangate_predictions::policy_document::KIND as POLICY_DOCUMENT;
+pub(crate) use policy_documents::proven;
 pub use supplement::IndexSupplement;
 
 /// Answers questions about the resources of one redacted plan.
@@ -35,6 +39,10 @@ pub struct WorkspaceIndex<'v, 'a> {
     destroyed: OnceCell<Option<NameSearch>>,
     lifetimes: OnceCell<Lifetimes>,
     directory: OnceCell<Directory>,
+    /// The addresses to which a value refers with a proof.
+    referred: OnceCell<BTreeSet<String>>,
+    /// The texts of policy documents, by their addresses.
+    rendered: RefCell<BTreeMap<String, Option<String>>>,
 }
 
 impl<'v, 'a> WorkspaceIndex<'v, 'a> {
@@ -56,6 +64,8 @@ impl<'v, 'a> WorkspaceIndex<'v, 'a> {
             destroyed: OnceCell::new(),
             lifetimes: OnceCell::new(),
             directory: OnceCell::new(),
+            referred: OnceCell::new(),
+            rendered: RefCell::new(BTreeMap::new()),
         }
     }
 

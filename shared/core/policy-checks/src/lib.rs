@@ -31,12 +31,12 @@ pub mod objects;
 pub mod permissions;
 mod plan_rules;
 mod plangate_resources;
-pub mod policy_documents;
 pub mod policy_preview;
 pub mod predictions;
 pub mod prices;
 pub mod providers;
 mod ranking;
+mod rating;
 pub mod recurring;
 mod reference_types;
 pub mod refreshed;
@@ -240,7 +240,8 @@ fn check_document<'p>(
 
     plan_rules::check(document, policy, context.applied_exec_blocks, findings);
     plangate_resources::check(document, policy, context, findings);
-    let mut policies = ResolvedPolicies::of(document, projection);
+    let workspace = projection.map(|projection| Workspace::new(document, projection, redactions));
+    let mut policies = workspace.as_ref().map(ResolvedPolicies::new).unwrap_or_default();
     if policy.allow_release_replacements {
         policies.follow_next_versions(document);
     }
@@ -253,8 +254,7 @@ fn check_document<'p>(
     frozen_values::check(document, findings);
     hidden_denials::check(document, findings);
 
-    let Some(projection) = projection else { return caller_grants };
-    let workspace = Workspace::new(document, projection, redactions);
+    let Some(workspace) = workspace else { return caller_grants };
     // Losses are compared across all resources, and depend on the findings before them, but arise only at those that give access.
     if matches!(checks, Checks::All) || rows.iter().any(|row| access::losses::gives_access(&row.kind)) {
         objects::check_workspace(&workspace, context.workspace_account.as_deref(), findings);

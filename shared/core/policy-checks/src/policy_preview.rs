@@ -3,11 +3,12 @@
 use plangate_plan::address::{is_managed, type_of_address};
 use plangate_plan::document::{Reference, Referred};
 use plangate_plan::value::Value;
+use plangate_predictions::policy_document::render;
 use plangate_redacted_plan::Attribute;
 use plangate_secrets::free_text::has_omission;
 use serde_json::Value as Json;
 
-use crate::policy_documents::{PolicyDocuments, proven, render};
+use crate::index::{WorkspaceIndex, proven};
 use crate::reference_types::has_own_arn;
 
 /// A policy from `jsonencode` that has unknown parts.
@@ -69,7 +70,7 @@ pub(crate) fn identifier_placeholders<'a>(attribute: &Attribute<Value<'a>>) -> O
     }
 }
 
-impl PolicyDocuments<'_, '_> {
+impl WorkspaceIndex<'_, '_> {
     /// Whether the redacted plan determines the policy in an unknown attribute, apart from identifiers.
     pub(crate) fn can_render(&self, attribute: &Attribute<Value<'_>>) -> bool {
         let Some(read) = self.referenced_read(attribute) else {

@@ -28,12 +28,11 @@ use plangate_secrets::{PlainCredential, RedactionPolicy, SecretSearch, plain_cre
 use self::selection::OpenValues;
 use crate::access::StepBudget;
 use crate::access::definitions::{Definition, DefinitionKind};
-use crate::index::WorkspaceIndex;
+use crate::rating::Rater;
 use crate::subject::Resource;
-use crate::unknown_values::UnknownValues;
-use crate::unset_values::{ConfigurationGaps, has_unreviewable_part};
+use crate::unset_values::ConfigurationGaps;
 use crate::withheld::{has_unknown_withheld, reads_withheld};
-use crate::{Checks, GuardContext, Pass, check_document, describe, hidden_values, is_about_access, over_budget};
+use crate::{Checks, GuardContext, Pass, check_document, hidden_values, is_about_access, over_budget};
 
 pub use listed_fields::ListedTexts;
 pub use selection::is_judged;
@@ -278,26 +277,25 @@ impl PredictedPlan {
         let mut document = plan.document.completed(&objects);
         document.remove_marks();
 
-        // This one has every secret. Only codes, names of attributes and severities may come out of it.
         let unredacted = RedactedPlan::unredacted(&document);
         let displayed = |address: &str| plan.projection.addresses().displayed(address).to_owned();
         let findings = check_again(plan, &document, &unredacted, &RedactionPolicy::default(), places);
         self.note_budget(findings.contains(&over_budget()));
         let real: Vec<_> = findings.iter().map(FindingRecord::with_whole_address).filter(is_about_values).collect();
-        let view = unredacted.view().ok()?;
-        let resources = WorkspaceIndex::new(view);
+        let rater = Rater::new(Some(unredacted.for_checks()), plan.context.account.as_deref());
+        if !rater.has_plan() {
+            return None;
+        }
 
         let mut grades = BTreeMap::new();
-        for one in describe(&real, Some(&resources), plan.context.account.as_deref()) {
+        for (record, one) in real.iter().zip(rater.rate(&real).0) {
             self.note_budget(one.is_over_budget);
-            let (record, attribute) = (one.finding, one.finding.attribute());
+            let attribute = record.attribute();
             let address = record.address.as_deref()?;
-            let is_unknown = resources.in_use(address).is_some_and(|resource| {
-                one.description.as_ref().is_none_or(|description| description.has_unseen_part)
-                    && has_unreviewable_part(resource, attribute.as_deref(), plan.gaps)
-            });
-            let is_minor = one.description.as_ref().is_some_and(|own| own.is_minor && !own.is_certain);
-            let is_specific = !is_minor && one.description.as_ref().is_some_and(|description| !description.is_vague);
+            let is_unknown = one.effect.as_ref().is_none_or(|effect| effect.has_unseen_part)
+                && rater.has_unreviewable_part(address, attribute.as_deref(), plan.gaps);
+            let is_minor = one.effect.as_ref().is_some_and(|effect| effect.is_minor && !effect.is_certain);
+            let is_specific = !is_minor && one.effect.as_ref().is_some_and(|effect| !effect.is_vague);
             let shown = FindingRecord { address: Some(displayed(address)), ..record.clone() };
             let shown = if attribute.as_deref().is_none_or(is_name) {
                 shown
@@ -310,16 +308,13 @@ impl PredictedPlan {
                 .and_then(|(kind, name)| Definition::from_path(kind, name));
             let is_unread_policy = !is_specific && definition.is_some_and(|one| one.kind == DefinitionKind::Policy);
             let is_unreviewable = is_unknown || is_unread_policy || one.is_over_budget;
-            let severity = is_specific.then(|| one.severity());
+            let severity = is_specific.then_some(one.severity);
             grades.insert(shown, Reassessment::Graded { severity, is_unreviewable, is_minor });
         }
         grades.retain(|record, _| is_at(record, places));
 
         self.hidden.values_mut().for_each(|is_graded| *is_graded = true);
-        let unknown = UnknownValues::from_plan(view)
-            .unreviewable
-            .into_iter()
-            .map(|one| (displayed(&one.location.address), one.location.path));
+        let unknown = rater.unreviewable().map(|one| (displayed(&one.address), one.path));
         let open =
             grades.iter().filter(|(_, grade)| matches!(grade, Reassessment::Graded { is_unreviewable: true, .. }));
         for (address, path) in
@@ -369,7 +364,7 @@ fn check_again(
     let is_selected = |address: &str| addresses.contains(plan.projection.addresses().displayed(address));
 
     let EvaluatedPlan { policy, context, .. } = plan;
-    let pass = Pass { document, projection: Some(projection.for_checks()), policy, redactions, context };
+    let pass = Pass { document, projection: Some(projection), policy, redactions, context };
     let checks = Checks::OfValues(&|row: &Row<'_>| is_selected(&row.address));
     let mut findings = Vec::new();
     let is_over_budget = StepBudget::run(|budget| check_document(checks, pass, budget, &mut findings)).is_over_budget;

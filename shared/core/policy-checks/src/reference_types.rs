@@ -2,6 +2,7 @@
 //!
 //! Many types repeat a configured text in their `id`. So `policy_arn = aws_cloudwatch_composite_alarm.a.id` can be any policy.
 
+use plangate_base::words::has_word;
 use plangate_catalog::{canonical, find};
 use plangate_plan::address::{is_managed, type_of_address};
 use plangate_plan::document::{PlanDocument, Reference, Referred, Row};
@@ -82,9 +83,7 @@ pub(crate) fn fits(user: &str, path: &str, reference: &Reference) -> bool {
         return false;
     }
 
-    let is_listed = |(words, types): &(&str, &str)| {
-        ends_with_words(expected, words) && types.split(' ').any(|listed| listed == object)
-    };
+    let is_listed = |(words, types): &(&str, &str)| ends_with_words(expected, words) && has_word(types, object);
     let is_same_service = provider != "aws" || user.split('_').nth(1) == kind.split('_').nth(1);
     ends_with_words(expected, object)
         || is_same_service && object.rsplit('_').next() == expected.rsplit('_').next()

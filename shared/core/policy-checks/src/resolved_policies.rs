@@ -7,11 +7,10 @@ use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Row, RowChange};
 use plangate_plan::mask::Mask;
 use plangate_plan::value::Value;
-use plangate_redacted_plan::RedactedPlan;
 
-use crate::index::WorkspaceIndex;
-use crate::policy_documents::{KIND, PolicyDocuments};
+use crate::index::POLICY_DOCUMENT;
 use crate::revisions;
+use crate::workspace::Workspace;
 
 /// The policies of a plan that its documents give.
 #[derive(Default)]
@@ -29,24 +28,21 @@ struct ResolvedRow<'d> {
 }
 
 impl<'m, 'd> ResolvedPolicies<'m, 'd> {
-    pub(crate) fn of(document: &'m PlanDocument<'d>, projection: Option<&RedactedPlan>) -> Self {
+    pub(crate) fn new(workspace: &Workspace<'m, 'd>) -> Self {
         let mut resolved = Self::default();
-        let rows = &document.planned().rows;
-        let is_read = |row: &&Row<'_>| row.kind == KIND && row.actions == Actions::Read;
-        let Some(projection) = projection else { return resolved };
+        let rows = &workspace.document.planned().rows;
+        let is_read = |row: &&Row<'_>| row.kind == POLICY_DOCUMENT && row.actions == Actions::Read;
         if !rows.iter().any(|row| is_read(&row)) {
             return resolved;
         }
-        let Ok(view) = projection.view() else { return resolved };
-        let (resources, documents) = (WorkspaceIndex::new(view), PolicyDocuments::of(view));
-        let shown = |row: &Row<'_>| resources.in_use(projection.addresses().displayed(&row.address));
+        let Some(index) = workspace.index() else { return resolved };
+        let shown = |row: &Row<'_>| index.in_use(workspace.projection.addresses().displayed(&row.address));
         let mut has_unknown_policy = false;
         for row in rows.iter().filter(|row| !row.is_unchanged() && !row.is_deposed() && !is_read(row)) {
             let mut policies = BTreeMap::new();
             if let Some(resource) = shown(row) {
                 for attribute in &resource.attributes {
-                    policies
-                        .extend(documents.policy_of(resource, attribute).map(|text| (attribute.path.clone(), text)));
+                    policies.extend(index.policy_of(resource, attribute).map(|text| (attribute.path.clone(), text)));
                 }
             }
             let rest = row.unknown().keys().iter().filter(|(name, _)| !policies.contains_key(name.as_ref()));
@@ -60,7 +56,7 @@ impl<'m, 'd> ResolvedPolicies<'m, 'd> {
         // Otherwise a function can make another policy of the same document.
         if !has_unknown_policy {
             let known =
-                rows.iter().filter(is_read).filter(|row| shown(row).is_some_and(|one| documents.is_known_read(one)));
+                rows.iter().filter(is_read).filter(|row| shown(row).is_some_and(|one| index.is_known_read(one)));
             resolved.judged_reads.extend(known.map(|row| row.address.as_ref()));
         }
         resolved

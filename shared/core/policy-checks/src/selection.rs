@@ -7,8 +7,7 @@ use plangate_plan::address::type_of_address;
 use plangate_plan::document::PlanDocument;
 use plangate_policy::{Policy, Selector};
 
-use crate::describe::Described;
-use crate::description::Description;
+use crate::rating::{Effect, Rating};
 
 /// A finding, as a selector sees it.
 pub(super) struct Found<'f> {
@@ -18,17 +17,17 @@ pub(super) struct Found<'f> {
     /// The addresses before a move, of every object at the address. A move must not avoid an entry.
     previous: Vec<&'f str>,
     /// The grades that it may have.
-    grades: Vec<Grade>,
-    description: Option<&'f Description>,
+    grades: &'f [Grade],
+    effect: Option<&'f Effect>,
     pub(super) is_over_budget: bool,
 }
 
 impl<'f> Found<'f> {
-    /// The findings have the addresses of `document`. One without a description at its position may have every grade.
+    /// The findings have the addresses of `document`. One without a rating at its position may have every grade.
     pub(super) fn all(
         document: Option<&'f PlanDocument<'_>>,
         findings: &'f [Finding],
-        described: &'f [Described<'_>],
+        ratings: &'f [Rating],
     ) -> Vec<Self> {
         let rows = document.map_or(&[][..], |document| &document.planned().rows);
         let mut moved = BTreeMap::<&str, Vec<&str>>::new();
@@ -39,21 +38,20 @@ impl<'f> Found<'f> {
         }
 
         let found = findings.iter().enumerate().map(|(index, finding)| {
-            let described = described.get(index);
+            let rating = ratings.get(index);
             let Finding { reason, detail, .. } = finding.clone().without_stand_in();
-            let description = described
-                .and_then(|one| one.description.as_ref())
+            let effect = rating
+                .and_then(|one| one.effect.as_ref())
                 .filter(|one| finding.reason != FindingCode::AccessNotUnderstood || one.is_of_references);
-            let may_have = |grade: &Grade| description.is_none_or(|one| one.counts_as(*grade));
             let address = finding.address.as_deref();
             Self {
                 reason,
                 address,
                 detail,
                 previous: address.and_then(|address| moved.get(address).cloned()).unwrap_or_default(),
-                grades: Grade::ALL.iter().copied().filter(may_have).collect(),
-                description,
-                is_over_budget: described.is_some_and(|one| one.is_over_budget),
+                grades: effect.map_or(Grade::ALL, |one| &one.possible),
+                effect,
+                is_over_budget: rating.is_some_and(|one| one.is_over_budget),
             }
         });
         found.collect()
@@ -67,8 +65,8 @@ impl<'f> Found<'f> {
             detail: real.and_then(|real| real.detail),
             previous: Vec::new(),
             // A record has no grades, and all wider access counts as this one.
-            grades: vec![Grade::FurtherActions],
-            description: None,
+            grades: &[Grade::FurtherActions],
+            effect: None,
             is_over_budget: false,
         }
     }
@@ -110,11 +108,12 @@ impl Found<'_> {
             return false;
         }
 
-        let certain = self.description.filter(|description| description.is_certain);
+        let certain = self.effect.filter(|effect| effect.is_certain);
         if self.counts_as_widened(selector) {
-            let widening = certain.filter(|one| self.reason == FindingCode::AccessWidened || !one.grades.is_empty());
-            return widening
-                .is_some_and(|one| selector.grades.is_empty() || selector.grades.iter().any(|grade| one.has(*grade)));
+            let widening = certain.filter(|one| self.reason == FindingCode::AccessWidened || one.has_grades);
+            return widening.is_some_and(|one| {
+                selector.grades.is_empty() || selector.grades.iter().any(|grade| one.shown.contains(grade))
+            });
         }
         selector.has_reason(self.reason) && (!self.reason.is_harm() || certain.is_some() || self.has_users())
     }

@@ -2,7 +2,9 @@
 //! deposed objects at the address of the one in use.
 
 use std::cell::OnceCell;
+use std::hash::BuildHasher as _;
 
+use plangate_base::hashing::HashMap;
 use plangate_findings::deposed_key;
 use plangate_plan::document::Row;
 use plangate_plan::value::Value;
@@ -35,28 +37,30 @@ impl Subject for Resource<'_> {
     }
 }
 
-/// Finds resources by their addresses. They are sorted at the first question.
+/// Finds resources by their addresses. They are indexed at the first question.
 pub(crate) struct Subjects<'r, R> {
     all: &'r [R],
-    sorted: OnceCell<Vec<usize>>,
+    /// The positions, by the hash of the address. A key that borrows would tie the lifetime of each reader to this one.
+    by_hash: OnceCell<HashMap<u64, Vec<usize>>>,
 }
 
 impl<'r, R: Subject> Subjects<'r, R> {
     pub(crate) const fn new(all: &'r [R]) -> Self {
-        Self { all, sorted: OnceCell::new() }
+        Self { all, by_hash: OnceCell::new() }
     }
 
     /// Iterates over the object in use and the deposed ones.
     pub(crate) fn at_address(&self, address: &str) -> impl Iterator<Item = &'r R> {
         let all = self.all;
-        let sorted = self.sorted.get_or_init(|| {
-            let mut positions: Vec<usize> = (0..all.len()).collect();
-            positions.sort_by_key(|position| all.get(*position).map(R::key));
-            positions
+        let by_hash = self.by_hash.get_or_init(|| {
+            let mut by_hash = HashMap::<_, Vec<_>>::default();
+            for (position, one) in all.iter().enumerate() {
+                by_hash.entry(by_hash.hasher().hash_one(one.key().0)).or_default().push(position);
+            }
+            by_hash
         });
-        let first = sorted.partition_point(|position| all.get(*position).is_some_and(|one| one.key().0 < address));
-        let rest = sorted.iter().skip(first).filter_map(move |position| all.get(*position));
-        rest.take_while(move |one| one.key().0 == address)
+        let positions = by_hash.get(&by_hash.hasher().hash_one(address)).into_iter().flatten();
+        positions.filter_map(move |position| all.get(*position)).filter(move |one| one.key().0 == address)
     }
 
     /// `None` also if two resources have this key, which no engine writes.

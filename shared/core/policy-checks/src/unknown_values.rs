@@ -14,8 +14,7 @@ use plangate_redacted_plan::{Attribute, Proof, RedactedPlanView, Shown};
 
 use crate::access::definitions::Definition;
 pub use crate::access::definitions::DefinitionKind;
-use crate::index::WorkspaceIndex;
-use crate::policy_documents::{PolicyDocuments, proven};
+use crate::index::{WorkspaceIndex, proven};
 use crate::policy_preview::identifier_placeholders;
 use crate::reference_types::fits;
 use crate::subject::Resource;
@@ -55,8 +54,8 @@ pub struct UnknownValues {
 impl UnknownValues {
     /// Collects them in the order of the plan.
     pub fn from_plan(plan: &RedactedPlanView<'_>) -> Self {
-        let documents = LazyCell::new(|| PolicyDocuments::of(plan));
-        let changes = LazyCell::new(|| ChangedResources::new(plan));
+        let index = WorkspaceIndex::new(plan);
+        let changes = LazyCell::new(|| ChangedResources::new(&index));
         let mut values = Self::default();
 
         for resource in plan.resources.iter().filter(|resource| !resource.actions.only_reads()) {
@@ -65,7 +64,7 @@ impl UnknownValues {
                 let is_accounted_for = if attribute.origin.is_some() {
                     identifier_placeholders(attribute).is_some()
                         || definition.is_none() && is_id_reference(&resource.kind, attribute)
-                        || documents.can_render(attribute)
+                        || index.can_render(attribute)
                 } else {
                     // Only in a new resource does a missing origin mean that the configuration leaves the value unset.
                     resource.actions.creates() && definition.as_ref().is_none_or(|found| found.may_be_computed)
@@ -94,14 +93,13 @@ impl UnknownValues {
 
 /// An index of the resources that a plan changes or reads.
 struct ChangedResources<'v, 'a> {
-    index: WorkspaceIndex<'v, 'a>,
+    index: &'v WorkspaceIndex<'v, 'a>,
     addresses_by_arn: BTreeMap<&'v str, &'v str>,
 }
 
 impl<'v, 'a> ChangedResources<'v, 'a> {
-    fn new(plan: &'v RedactedPlanView<'a>) -> Self {
-        let index = WorkspaceIndex::new(plan);
-        let arns = plan.resources.iter().filter_map(|resource| {
+    fn new(index: &'v WorkspaceIndex<'v, 'a>) -> Self {
+        let arns = index.plan.resources.iter().filter_map(|resource| {
             let arn = resource.attributes.iter().find(|attribute| attribute.path == "arn")?;
             Some((known_text(arn.after.as_ref())?, resource.address.as_ref()))
         });

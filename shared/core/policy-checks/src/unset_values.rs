@@ -10,8 +10,8 @@ use plangate_redacted_plan::{Attribute, RedactedPlan, Shown};
 
 use crate::access::PLACEMENT;
 use crate::access::definitions::{Definition, DefinitionKind};
+use crate::index::proven;
 use crate::object_name::ObjectName;
-use crate::policy_documents::proven;
 use crate::reference_types::fits;
 use crate::sentence::Sentence;
 use crate::subject::Resource;
@@ -103,7 +103,7 @@ pub fn is_left_unset(resource: &Resource<'_>, name: &str, gaps: Option<&Configur
 }
 
 fn parts<'r, 'a>(resource: &'r Resource<'a>, name: Option<&'r str>) -> impl Iterator<Item = &'r Attribute<Value<'a>>> {
-    let is_part = move |path: &str| name.is_none_or(|name| path.is_empty() || path::top(path) == name);
+    let is_part = move |path: &str| name.is_none_or(|name| path.is_empty() || path::is_in(path, name));
     resource.attributes.iter().filter(move |attribute| is_part(&attribute.path))
 }
 

@@ -1,9 +1,10 @@
 //! Predicted values, beside a projection. They are an excerpt from the projection of the completed plan, and so have its redaction.
 
 use std::borrow::Cow;
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
 use std::ops::Deref;
 
+use plangate_base::hashing::HashMap;
 use plangate_plan::document::Referred;
 use plangate_plan::path;
 use plangate_plan::value::Value;
@@ -33,7 +34,7 @@ impl<'v> Deref for PredictedView<'v> {
 impl RedactedPlan {
     /// Writes some attributes of the objects in use. `is_wanted` gets an address and the name of an attribute.
     pub fn excerpt(&self, is_wanted: impl Fn(&str, &str) -> bool) -> Option<String> {
-        let view = self.partial_view(|mut resource| {
+        let view = RedactedPlanView::read_resources(self.bytes(), |mut resource| {
             resource.attributes.retain(|attribute| is_wanted(&resource.address, attribute.name()));
             let is_kept = resource.details.deposed.is_none() && !resource.attributes.is_empty();
             is_kept.then(|| ResourceChange { details: Details::default(), ..resource })

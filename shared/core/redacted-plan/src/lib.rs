@@ -33,6 +33,7 @@ mod assemble;
 mod attributes;
 mod bytes;
 mod changes;
+mod checked;
 mod difference;
 mod engine_form;
 mod excerpts;
@@ -50,20 +51,18 @@ mod users;
 mod view;
 mod write;
 
-use std::sync::atomic::{AtomicBool, Ordering};
-
 use plangate_base::digest::Digest;
 use plangate_base::parallel;
 use plangate_base::types::Counts;
 use plangate_plan::comparison::{self, UnmatchedChange};
 use plangate_plan::document::{PlanDocument, Row};
-use plangate_plan::value::Value;
 use plangate_secrets::free_text::NOT_SHOWN;
 use plangate_secrets::harmless::replace_doubtful;
 use plangate_secrets::{DisplayedAddresses, Omissions, Omitter, RedactionPolicy, SecretSearch};
 
 use crate::assemble::{Assembler, ParsedAdditions};
 use crate::attributes::project_output;
+use crate::checked::Writer;
 use crate::omitted::{omit_in_attributes, omit_in_output};
 use crate::origins::Origins;
 
@@ -72,6 +71,7 @@ pub use changes::{
     ActionInvocation, Attribute, DeferredChange, Details, FORMAT, Origin, OutputChange, PlanWide, Proof,
     ResourceChange, Shown, Users, VariableValue, count,
 };
+pub use checked::CheckedPlan;
 pub use difference::PlanDifference;
 pub use excerpts::{Excerpt, Excerpts};
 pub use expected::PredictedView;
@@ -94,7 +94,7 @@ pub struct RedactedPlan {
     secrets: SecretSearch,
     outside: SecretSearch,
     /// The same with the texts that this one leaves out, if there are any.
-    checked: Option<Box<Self>>,
+    checked: Option<RedactedBytes>,
 }
 
 impl PartialEq for RedactedPlan {
@@ -113,45 +113,44 @@ impl RedactedPlan {
 
     /// Redacts a plan with `search`, which must be the one that `plangate-secrets` has built for this plan and policy.
     pub fn new(search: &SecretSearch, plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Self {
-        let omissions = Omissions::from_plan(plan, policy);
-        let (shown, has_omissions) = Self::assemble(search, plan, policy, &omissions, true);
-        let checked = has_omissions.then(|| Box::new(Self::assemble(search, plan, policy, &omissions, false).0));
-        Self { checked, ..shown }
+        Self::assemble(search, plan, policy, &Omissions::from_plan(plan, policy))
     }
 
-    /// Redacts nothing but what has a mark. Only codes, names and severities may come out of the result.
+    /// Returns a plan of which people see nothing, and the checks all that has no mark.
     pub fn unredacted(plan: &PlanDocument<'_>) -> Self {
-        Self::assemble(&SecretSearch::default(), plan, &RedactionPolicy::default(), &Omissions::default(), false).0
+        let whole = Self::assemble(&SecretSearch::default(), plan, &RedactionPolicy::default(), &Omissions::default());
+        let nothing = RedactedPlanView::without_changes(Default::default()).canonical_bytes();
+        Self {
+            checked: Some(whole.checked.unwrap_or(whole.bytes)),
+            bytes: RedactedBytes::new(nothing),
+            redacted_changes: Vec::new(),
+            ..whole
+        }
     }
 
-    /// Returns the form that the checks and custom rules judge. It has the texts that are only not known to be harmless, so it must
-    /// not be shown or stored.
-    pub fn for_checks(&self) -> &Self {
-        self.checked.as_deref().unwrap_or(self)
-    }
-
-    /// Whether [`Self::for_checks`] has texts that people must not see.
-    pub const fn omits_texts(&self) -> bool {
-        self.checked.is_some()
+    /// Returns the form that the checks and custom rules judge.
+    pub const fn for_checks(&self) -> CheckedPlan<'_> {
+        match &self.checked {
+            Some(bytes) => CheckedPlan { bytes, is_shown: false },
+            None => CheckedPlan { bytes: &self.bytes, is_shown: true },
+        }
     }
 
     /// Redacts the message of a custom rule, which can quote any part of [`Self::for_checks`].
     pub fn redact_message(&self, message: &str) -> String {
-        if !self.omits_texts() {
+        if self.checked.is_none() {
             return message.to_owned();
         }
         let is_shown = |word: &str| memchr::memmem::find(self.bytes(), word.as_bytes()).is_some();
         replace_doubtful(message, |word| if is_shown(word) { word } else { NOT_SHOWN }.to_owned())
     }
 
-    /// If it `omits` texts, it also returns whether a resource or an output had one.
     fn assemble(
         search: &SecretSearch,
         plan: &PlanDocument<'_>,
         policy: &RedactionPolicy,
         omissions: &Omissions<'_>,
-        omits: bool,
-    ) -> (Self, bool) {
+    ) -> Self {
         let planned = plan.planned();
         let additions = plan.additions();
 
@@ -169,73 +168,55 @@ impl RedactedPlan {
         let assembler = Assembler { search, policy, addresses: &addresses, omissions };
         let parsed = ParsedAdditions::from_plan(plan);
         let plan_wide = assembler.plan_wide(plan, &parsed);
-        let has_omissions = AtomicBool::new(false);
-        let mut bytes = Vec::new();
-        write::open(&mut bytes, FORMAT, counts, &plan_wide);
-        let outputs = planned.outputs.iter().map(|output| project_output(output, search)).map(|output| {
-            let shown = omits.then(|| omit_in_output(&output, &mut Omitter::new(omissions, ""))).flatten();
-            has_omissions.fetch_or(shown.is_some(), Ordering::Relaxed);
-            shown.unwrap_or_else(|| output.cloned())
-        });
-        let outputs = Vec::from_iter(outputs);
-        let mut redacted_changes = RedactedChanges::from_rest(&plan_wide, &outputs);
-        write::outputs(&mut bytes, outputs.into_iter());
+        let mut out = Writer::default();
+        write::open(&mut out.shown, FORMAT, counts, &plan_wide);
+        let outputs: Vec<_> = planned.outputs.iter().map(|output| project_output(output, search)).collect();
+        let omit = |output| omit_in_output(output, &mut Omitter::new(omissions, "")).unwrap_or_else(|| output.cloned());
+        let shown: Vec<_> = outputs.iter().map(omit).collect();
+        let mut redacted_changes = RedactedChanges::from_rest(&plan_wide, &shown);
+        out.write_apart(|out| write::outputs(out, shown.into_iter()), |out| write::outputs(out, outputs.into_iter()));
 
-        let changed = planned.rows.iter().enumerate().filter(|(_, row)| !row.is_unchanged());
         let origins = Origins::new(plan, search, &addresses);
         let users = users::find(plan, assembler);
-
-        let rows = Vec::from_iter(changed);
-        let (first, second) = rows.split_at(rows.len() / 2);
-        let append = |rows: &[(usize, &Row<'_>)], mut out: Vec<u8>| {
+        let append = |rows: &[(usize, &Row<'_>)], mut out: Writer| {
             let mut redacted = Vec::new();
             for (position, row) in rows {
                 let change = row.change();
                 let mut resource = assembler.resource(row, &change);
                 origins.add(row, &mut resource.attributes);
                 resource.details.users = users.get(position).cloned();
-                let mut omitter = Omitter::new(omissions, &row.kind);
                 if let Some(attributes) =
-                    omits.then(|| omit_in_attributes(&resource.attributes, &mut omitter)).flatten()
+                    omit_in_attributes(&resource.attributes, &mut Omitter::new(omissions, &row.kind))
                 {
-                    has_omissions.store(true, Ordering::Relaxed);
-                    let resource = resource.with_attributes(attributes);
-                    redacted.extend(RedactedChanges::from_resource(&resource));
-                    write::resource(&mut out, &resource);
+                    let shown = resource.clone().with_attributes(attributes);
+                    redacted.extend(RedactedChanges::from_resource(&shown));
+                    out.write_apart(|out| write::resource(out, &shown), |out| write::resource(out, &resource));
                 } else {
                     redacted.extend(RedactedChanges::from_resource(&resource));
-                    write::resource(&mut out, &resource);
+                    write::resource(&mut out.shown, &resource);
                 }
-                out.push(b',');
+                out.shown.push(b',');
             }
             (out, redacted)
         };
 
+        let rows: Vec<_> = planned.rows.iter().enumerate().filter(|(_, row)| !row.is_unchanged()).collect();
+        let (first, second) = rows.split_at(rows.len() / 2);
         // Growing step by step would copy the bytes, and leave the old ones in memory.
         let estimate = 2 * rows.iter().flat_map(|(_, row)| row.sources()).map(str::len).sum::<usize>();
-        bytes.reserve(2 * estimate);
-        bytes.extend(write::RESOURCES_START);
-        let ((mut bytes, in_first), (rest, in_second)) =
-            parallel::join(rows.len(), || append(first, bytes), || append(second, Vec::with_capacity(estimate)));
-        bytes.extend(rest);
-        bytes.pop_if(|last| *last == b',');
-        bytes.push(b']');
+        out.shown.reserve(2 * estimate);
+        out.shown.extend(write::RESOURCES_START);
+        let ((mut out, in_first), (rest, in_second)) =
+            parallel::join(rows.len(), || append(first, out), || append(second, Writer::with_capacity(estimate)));
+        out.append(rest);
+        out.shown.pop_if(|last| *last == b',');
+        out.shown.push(b']');
         redacted_changes.extend(in_first.into_iter().chain(in_second));
+        write::close(&mut out.shown, &plan_wide);
 
-        write::close(&mut bytes, &plan_wide);
-        let secrets = search.clone();
-        (
-            Self {
-                bytes: RedactedBytes::new(bytes),
-                counts,
-                addresses,
-                redacted_changes,
-                secrets,
-                outside,
-                checked: None,
-            },
-            has_omissions.into_inner(),
-        )
+        let checked = out.to_checked();
+        let bytes = RedactedBytes::new(out.shown);
+        Self { bytes, counts, addresses, redacted_changes, secrets: search.clone(), outside, checked }
     }
 
     /// The search that has redacted the plan. Building it again would cost about as much as the projection.
@@ -259,14 +240,6 @@ impl RedactedPlan {
     /// A value is nested too deeply to be read back.
     pub fn view(&self) -> Result<&RedactedPlanView<'_>, ViewError> {
         self.bytes.view()
-    }
-
-    /// Like [`Self::view`], with only what `select` leaves of each resource. That needs much less memory.
-    pub fn partial_view<'a>(
-        &'a self,
-        select: impl Fn(ResourceChange<'a, Value<'a>>) -> Option<ResourceChange<'a, Value<'a>>>,
-    ) -> Result<RedactedPlanView<'a>, ViewError> {
-        RedactedPlanView::read_resources(self.bytes(), select)
     }
 
     /// Returns the redacted values that change, without the memory of a whole [`RedactedPlanView`].

@@ -17,6 +17,7 @@ mod subjects;
 use std::collections::BTreeMap;
 
 use plangate_base::display::inert;
+use plangate_base::hashing::distinct;
 use plangate_findings::{FindingCode, FindingRecord, Severity, SeverityCounts};
 use plangate_policy_checks::index::{Directory, WorkspaceIndex};
 
@@ -143,6 +144,6 @@ pub fn severities<'f>(findings: impl IntoIterator<Item = &'f Finding>) -> Severi
 
 /// Lists the policy settings behind findings: `protect, max_changes.total`.
 pub fn settings(findings: &[Finding]) -> Option<String> {
-    let names = model::distinct(findings.iter().flat_map(|finding| &finding.settings).cloned());
+    let names = distinct(findings.iter().flat_map(|finding| &finding.settings).cloned());
     (!names.is_empty()).then(|| names.join(", "))
 }

@@ -1,9 +1,9 @@
 //! The most common changes in a folded diff, for its title: `100 × memory 512 → 1024`.
 
 use std::cmp::Reverse;
-use std::collections::HashSet;
 
 use plangate_base::display::list_some;
+use plangate_base::hashing::HashSet;
 use plangate_plan::path::top;
 
 use crate::compare::{UNKNOWN, VARIOUS};
@@ -58,7 +58,7 @@ impl Overview {
             kinds.extend((!rare.is_empty()).then(|| rare.concat()));
         }
         // One resource with many changes must not displace the others.
-        let mut seen = HashSet::new();
+        let mut seen = HashSet::default();
         let mut repeats =
             |kind: &[Changed<'_>]| kind.first().is_some_and(|(address, _)| !seen.insert(address.to_string()));
         let mut kinds: Vec<_> = kinds.into_iter().map(|kind| (repeats(&kind), kind)).collect();

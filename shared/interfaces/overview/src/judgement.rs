@@ -11,11 +11,12 @@
 mod stored;
 mod stored_predictions;
 
-use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_auto_approval::rules::Acceptance;
 use plangate_base::digest::Digest;
 use plangate_base::display::inert;
+use plangate_base::hashing::{HashMap, HashSet};
 use plangate_findings::{ChangeVerdicts, FindingRecord, SeverityCounts};
 use plangate_plan::actions::Actions;
 use plangate_plan::address::is_data_source;
@@ -148,7 +149,7 @@ impl Judgement {
 
     /// Gives each resource its worst verdict. A deposed object is a resource of its own, as it is to the engine.
     fn count(&mut self, plan: &RedactedPlanView<'_>, verdicts: &PlanVerdicts) {
-        let mut by_address = HashMap::<&str, Vec<Verdict>>::new();
+        let mut by_address = HashMap::<&str, Vec<Verdict>>::default();
         for (place, verdict) in verdicts.in_use() {
             by_address.entry(&place.address).or_default().push(*verdict);
         }

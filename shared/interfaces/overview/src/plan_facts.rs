@@ -1,9 +1,8 @@
 //! The rows of a first screen that follow from the plan alone.
 
-use std::collections::HashSet;
-
 use serde::{Deserialize, Serialize};
 
+use plangate_base::hashing::HashSet;
 use plangate_plan::path::top;
 
 use crate::fact::{Fact, FactKind, Weight};
@@ -84,7 +83,7 @@ pub(crate) fn unreviewable_subjects<'f>(
 
 /// The access changes that cannot be reviewed, and that are no policy, network rule or container definition.
 fn other_unreviewable(overview: &Overview, explanation: &Explanation) -> Option<String> {
-    let mut named = HashSet::new();
+    let mut named = HashSet::default();
     named.extend(unreviewable_definitions(overview).flat_map(|(address, path)| [(address, top(path)), (address, "")]));
     let others = unreviewable_subjects(explanation.recorded()).filter(|place| named.insert(*place));
 

@@ -1,9 +1,10 @@
 //! The change of one resource.
 
 use std::borrow::Cow;
-use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::display::inert;
+use plangate_base::hashing::HashSet;
 use plangate_base::parallel;
 use plangate_base::words::has_part;
 use plangate_catalog::plan_needs;

@@ -1,7 +1,8 @@
 //! The judgement that a reader of a run gets: the stored one with the late findings, or that of an older run.
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::BTreeSet;
 
+use plangate_base::hashing::HashSet;
 use plangate_findings::{Detail, FindingCode, FindingRecord, Severity};
 use plangate_policy_checks::Assessment;
 use plangate_policy_checks::index::WorkspaceIndex;

@@ -1,9 +1,7 @@
 //! The changes of hidden values. An approver has to know that something changes which nobody can read.
 
-use std::collections::HashMap;
-
-use foldhash::fast::RandomState;
 use plangate_base::display::inert;
+use plangate_base::hashing::HashMap;
 use plangate_policy_checks::is_about_access;
 use plangate_policy_checks::predictions::PredictedPlan;
 use plangate_redacted_plan::RedactedChanges;
@@ -24,7 +22,7 @@ impl Unreadable {
 /// Sorts redacted changes: first those about access, last the outputs.
 pub(super) fn rank(changes: &[RedactedChanges]) -> impl Iterator<Item = Unreadable> {
     // Resources of one type repeat their paths.
-    let mut about_access = HashMap::<_, _, RandomState>::default();
+    let mut about_access = HashMap::<_, _>::default();
     let mut ranked = Vec::new();
     for RedactedChanges { address, kind, paths } in changes {
         for path in paths {

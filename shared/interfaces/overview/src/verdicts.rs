@@ -1,15 +1,13 @@
 //! Gives every change of a plan exactly one verdict: finding, routine, or not checked.
 
-use std::collections::{HashMap, HashSet};
-
 use plangate_auto_approval::changes::{self, Change, Subject};
 use plangate_auto_approval::rules::Acceptance;
+use plangate_base::hashing::{HashMap, HashSet};
 use plangate_findings::{ChangePlace, ChangeVerdicts, FindingCode, FindingRecord};
 use plangate_plan::address::{is_data_source, type_of_address};
 use plangate_plan::path::top;
 use plangate_policy_checks::SubjectKey;
-use plangate_policy_checks::index::WorkspaceIndex;
-use plangate_policy_checks::policy_documents;
+use plangate_policy_checks::index::{POLICY_DOCUMENT, WorkspaceIndex};
 use plangate_redacted_plan::RedactedPlanView;
 use serde::{Deserialize, Serialize};
 
@@ -95,7 +93,7 @@ impl PlanVerdicts {
         let unchecked = Vec::from_iter(with(Verdict::NotChecked).cloned());
 
         // The AWS provider repeats every tag in `tags_all`.
-        let mut routine = HashSet::new();
+        let mut routine = HashSet::default();
         routine.extend(with(Verdict::Routine).map(|place| {
             let path = place.path.as_deref().unwrap_or_default();
             (&place.address, path.strip_prefix("tags_all").map_or_else(|| path.to_owned(), |key| format!("tags{key}")))
@@ -105,7 +103,7 @@ impl PlanVerdicts {
 }
 
 pub(crate) fn is_policy_document(address: &str) -> bool {
-    is_data_source(address) && type_of_address(address) == Some(policy_documents::KIND)
+    is_data_source(address) && type_of_address(address) == Some(POLICY_DOCUMENT)
 }
 
 /// What the records say about one resource or output.
@@ -127,7 +125,7 @@ impl<'r> RecordIndex<'r> {
         let subjects = explanation.vague.iter().flat_map(|finding| &finding.subjects);
         let vague: HashSet<_> = subjects.map(|subject| (&subject.address, &subject.path)).collect();
 
-        let mut index = HashMap::<_, Records>::new();
+        let mut index = HashMap::<_, Records>::default();
         for record in records {
             let (Some(address), Some(subject)) = (&record.address, record.object()) else { continue };
             let reason = record.to_real_finding().map(|finding| finding.reason);

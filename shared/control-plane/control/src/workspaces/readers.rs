@@ -73,9 +73,10 @@ pub(crate) async fn impact(
     if readers.is_empty() || run.unlocks() {
         return Ok(Impact::default());
     }
+    #[allow(clippy::disallowed_methods, reason = "only the names of outputs are kept")]
     let view = projection
         .for_checks()
-        .view()
+        .expose()
         .map_err(|error| Error::RecordInvalid { what: "a redacted plan", error: error.to_string() })?;
     let ended = view.outputs.iter().filter(|output| ends(output)).map(|output| output.name.to_string());
     // No record tells which outputs a reader uses, so each published one counts.

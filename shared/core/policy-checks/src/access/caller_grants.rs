@@ -2,8 +2,8 @@
 //! fails. A grant that names the role is meant, and remains a finding.
 
 use std::cell::OnceCell;
-use std::collections::HashMap;
 
+use plangate_base::hashing::HashMap;
 use plangate_plan::actions::Actions;
 use plangate_plan::address::{block_of_address, type_of_address};
 use plangate_plan::document::callers::CallerRoles;
@@ -24,9 +24,9 @@ pub(super) struct CallerGrants<'m, 'd> {
     roles: CallerRoles,
     graph: OnceCell<InputGraph>,
     /// Whether only the data source names the role in the plan JSON.
-    is_only_source: OnceCell<bool>,
+    is_caller_the_only_source: OnceCell<bool>,
     /// Whether all policies that are made of a document had the role before: by its address, or without a graph by its module.
-    had_role: OnceCell<HashMap<String, bool>>,
+    documents_with_role: OnceCell<HashMap<String, bool>>,
 }
 
 impl<'m, 'd> CallerGrants<'m, 'd> {
@@ -35,8 +35,8 @@ impl<'m, 'd> CallerGrants<'m, 'd> {
             document,
             roles: CallerRoles::from_plan(document),
             graph: OnceCell::new(),
-            is_only_source: OnceCell::new(),
-            had_role: OnceCell::new(),
+            is_caller_the_only_source: OnceCell::new(),
+            documents_with_role: OnceCell::new(),
         }
     }
 
@@ -83,11 +83,12 @@ impl<'m, 'd> CallerGrants<'m, 'd> {
     /// A document that waits for the apply has no former value, but the policies that are made of it have.
     fn is_document_new(&self, document: &Row<'_>) -> bool {
         let key = if self.graph().nodes.is_empty() { module_of(document) } else { document.address.to_string() };
-        self.had_role.get_or_init(|| self.find_who_had_role()).get(&key) != Some(&true)
+        self.documents_with_role.get_or_init(|| self.find_documents_with_role()).get(&key) != Some(&true)
     }
 
-    fn find_who_had_role(&self) -> HashMap<String, bool> {
-        let mut had_role = HashMap::new();
+    /// For each document, whether all the policies that are made of it have named the role before.
+    fn find_documents_with_role(&self) -> HashMap<String, bool> {
+        let mut documents_with_role = HashMap::default();
         for row in self.document.planned().rows.iter().filter(|row| !row.actions.only_reads()) {
             for (name, _) in
                 row.unknown().keys().iter().filter(|(name, mask)| name.contains("polic") && !mask.is_clear())
@@ -106,11 +107,11 @@ impl<'m, 'd> CallerGrants<'m, 'd> {
                 let before = row.excerpt(|one| one == name).before;
                 let is_named = before.is_some_and(|before| self.is_named(before.get(name)));
                 for document in documents {
-                    *had_role.entry(document).or_insert(true) &= is_named;
+                    *documents_with_role.entry(document).or_insert(true) &= is_named;
                 }
             }
         }
-        had_role
+        documents_with_role
     }
 
     fn node(&self, row: &Row<'_>, name: &str) -> Option<usize> {
@@ -123,7 +124,7 @@ impl<'m, 'd> CallerGrants<'m, 'd> {
         let stored = &self.document.sources().stored;
         // Only the runner has the files.
         if self.document.setup().is_none() && graph.nodes.is_empty() {
-            return *self.is_only_source.get_or_init(|| {
+            return *self.is_caller_the_only_source.get_or_init(|| {
                 let is_resolved =
                     stored.iter().any(|one| one.kind == SESSION_SOURCE && self.roles.are_named_in(one.values));
                 is_resolved && !self.roles.are_named_in_plan(self.document)

@@ -4,6 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_base::words::has_word;
 use plangate_findings::{Grade, Severity, code};
 use plangate_plan::value::Value;
 use serde_json::{Map, Value as Json};
@@ -37,7 +38,7 @@ pub(super) fn has_type(kind: &str) -> bool {
 
 /// What the attribute `name` newly allows, and which confinements it loses.
 pub(super) fn privileges(change: Change<'_>, name: &str) -> Vec<Description> {
-    let is_listed = TYPES.iter().any(|(kind, names)| *kind == change.kind && names.split(' ').any(|one| one == name));
+    let is_listed = TYPES.iter().any(|(kind, names)| *kind == change.kind && has_word(names, name));
     if !is_listed {
         return Vec::new();
     }
@@ -82,7 +83,7 @@ struct Settings {
 impl Settings {
     fn read(&mut self, container: &str, name: &str, value: &Value<'_>) {
         let key = name.to_lowercase().replace('_', "");
-        let is_in = |words: &str| words.split(' ').any(|word| word == key);
+        let is_in = |words: &str| has_word(words, &key);
         if is_in(HARMLESS) || value.is_empty() || *value == Value::Bool(false) {
             return;
         }

@@ -64,8 +64,10 @@ pub(crate) fn describe(
         None => subject.whole(before, after),
     };
     // As in the comparison, a grant on one object does not justify the same on another.
-    let has_new_target = entry.is_some_and(|entry| before.differing(after).iter().any(|name| entry.is_target(name)));
-    if *actions != Actions::Create && *actions != Actions::Delete && (has_new_target || actions.forgets()) {
+    let has_both_sides = !matches!(actions, Actions::Create | Actions::Delete);
+    let has_new_target =
+        has_both_sides && entry.is_some_and(|entry| before.differing(after).iter().any(|name| entry.is_target(name)));
+    if has_new_target || (has_both_sides && actions.forgets()) {
         let mut all = described(&Value::Null, after)?;
         let mut former = described(before, &Value::Null)?;
         if has_new_target && let Some(owner) = plangate_catalog::owner(kind) {

@@ -18,7 +18,7 @@ mod severity;
 
 pub(crate) use allowed_actions::AllowedActions;
 pub(super) use compare::{beyond, widens};
-pub(super) use gains::{REDACTED, gains, lockout, new_callers};
+pub(super) use gains::{gains, lockout, new_callers};
 pub(super) use losses::{LossContext, allows_all, ends_full_access, is_person, losses, new_denials};
 pub(super) use name_set::Unclear;
 pub(crate) use policy::IamPolicy;

@@ -31,7 +31,6 @@ use crate::access::losses::row::{Place, Row};
 use crate::access::step_budget::StepBudget;
 use crate::description::Description;
 use crate::index::{Lifetimes, WorkspaceIndex};
-use crate::policy_documents::{self, PolicyDocuments};
 use crate::sentence::say;
 use crate::sides::{self, Change};
 use crate::subject::Resource;
@@ -58,9 +57,8 @@ impl<'r> Losses<'r> {
     fn new(index: &WorkspaceIndex<'r, 'r>, unchanged: impl IntoIterator<Item = Row<'r>>, budget: &StepBudget) -> Self {
         let changed =
             index.plan.resources.iter().filter(|one| one.details.deposed.is_none() && !one.actions.is_no_op());
-        let documents = PolicyDocuments::of(index.plan);
         let resources = changed.filter(|one| gives_access(&one.kind) && !one.actions.only_reads());
-        let rows = Vec::from_iter(resources.map(|one| Row::new(one, &documents)).chain(unchanged));
+        let rows = Vec::from_iter(resources.map(|one| Row::new(one, index)).chain(unchanged));
         Self::from_rows(&rows, index.lifetimes(), budget)
     }
 
@@ -195,13 +193,10 @@ pub(crate) fn check(workspace: &Workspace<'_, '_>, budget: &StepBudget, findings
         return;
     }
 
-    let Ok(view) = projection.partial_view(essential_part) else {
-        return findings.push(Finding::plan(FindingCode::GuardrailError));
-    };
-    let index = WorkspaceIndex::new(&view);
+    let Some(index) = workspace.index() else { return findings.push(Finding::plan(FindingCode::GuardrailError)) };
     let objects = workspace.kinds().flat_map(|(_, objects)| objects);
     let unchanged = objects.filter(|object| object.row.actions.is_no_op() && gives_access(&object.row.kind));
-    let losses = Losses::new(&index, unchanged.map(|object| Row::from_unchanged(object, workspace)), budget);
+    let losses = Losses::new(index, unchanged.map(|object| Row::from_unchanged(object, workspace)), budget);
     let displayed = |address| projection.addresses().displayed(address);
 
     findings.retain(|finding| {
@@ -220,7 +215,7 @@ pub(crate) fn check(workspace: &Workspace<'_, '_>, budget: &StepBudget, findings
         findings.extend(redacted_losses(row, projection.addresses().displayed(&row.address), &losses, excerpts));
     }
 
-    let visible = LazyCell::new(|| Losses::from_index(&index, budget));
+    let visible = LazyCell::new(|| Losses::from_index(index, budget));
     let removals = findings
         .iter_mut()
         .filter(|one| matches!(one.reason, FindingCode::ProtectedDeleted | FindingCode::ProtectedReplaced));
@@ -261,16 +256,6 @@ fn may_take_away(row: &PlanRow<'_>) -> bool {
         }
         _ => true,
     }
-}
-
-/// Of most resources, only the names of the new and the destroyed ones matter.
-fn essential_part(mut resource: Resource<'_>) -> Option<Resource<'_>> {
-    if gives_access(&resource.kind) || resource.kind == policy_documents::KIND {
-        return Some(resource);
-    }
-    resource.attributes.retain(|attribute| Lifetimes::NAMES.contains(&attribute.path.as_str()));
-    resource.attributes.shrink_to_fit();
-    (resource.actions.creates() || resource.actions.destroys()).then_some(resource)
 }
 
 /// The distinct strings of a value. `None` if one is unknown or redacted.

@@ -1,9 +1,9 @@
 //! Detects access by the names of types and attributes that are not in the access table.
 
 use std::borrow::Cow;
-use std::collections::HashSet;
 use std::sync::LazyLock;
 
+use plangate_base::hashing::{HashSet, NameCache};
 use plangate_base::words::has_part;
 use plangate_plan::json::key_order;
 use plangate_plan::mask::Mask;
@@ -197,13 +197,17 @@ pub(super) fn digest_lines() -> impl Iterator<Item = &'static str> {
 
 /// Whether the name of a resource type suggests that it grants, limits or opens access.
 pub(super) fn is_access_type(kind: &str) -> bool {
-    matches(kind, &TYPE_WORDS, &TYPE_PARTS)
+    thread_local!(static KNOWN: NameCache<bool> = NameCache::new(|kind| matches(kind, &TYPE_WORDS, &TYPE_PARTS)));
+    KNOWN.with(|known| known.get(kind))
 }
 
 /// Whether the name of an attribute suggests that it grants, limits or opens access.
 pub(super) fn is_access_attribute(name: &str) -> bool {
     static HARMLESS: LazyLock<HashSet<&str>> = LazyLock::new(|| HARMLESS_ATTRIBUTES.lines().collect());
-    matches(name, &ATTRIBUTE_WORDS, &ATTRIBUTE_PARTS) && !HARMLESS.contains(name)
+    thread_local!(static KNOWN: NameCache<bool> = NameCache::new(|name| {
+        matches(name, &ATTRIBUTE_WORDS, &ATTRIBUTE_PARTS) && !HARMLESS.contains(name)
+    }));
+    KNOWN.with(|known| known.get(name))
 }
 
 /// Whether `name` contains one of `words` as a whole word, or one of `parts`.

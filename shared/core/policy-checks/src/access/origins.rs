@@ -24,9 +24,8 @@ use crate::access::step_budget::StepBudget;
 use crate::access::table;
 use crate::access::table::{AttributeRule, RowShape};
 use crate::description::{Description, OBJECT, codes};
-use crate::index::WorkspaceIndex;
+use crate::index::{WorkspaceIndex, proven};
 use crate::objects::arn_of_namesake;
-use crate::policy_documents::{PolicyDocuments, proven};
 use crate::sentence::{Sentence, say};
 use crate::sides;
 use crate::sides::Change;
@@ -42,20 +41,23 @@ type Unknown<'r, 'a> = &'r Attribute<Value<'a>>;
 /// The resources of a projection, as the targets of references.
 pub(crate) struct Origins<'v, 'a> {
     index: &'v WorkspaceIndex<'v, 'a>,
-    documents: PolicyDocuments<'v, 'a>,
     account: Option<&'v str>,
     budget: &'v StepBudget,
 }
 
 impl<'v, 'a> Origins<'v, 'a> {
-    pub(crate) fn of(index: &'v WorkspaceIndex<'v, 'a>, account: Option<&'v str>, budget: &'v StepBudget) -> Self {
-        Self { index, documents: PolicyDocuments::of(index.plan), account, budget }
+    pub(crate) const fn of(
+        index: &'v WorkspaceIndex<'v, 'a>,
+        account: Option<&'v str>,
+        budget: &'v StepBudget,
+    ) -> Self {
+        Self { index, account, budget }
     }
 
     /// Both sides of a resource, with the policies that documents give.
     pub(crate) fn sides(&self, resource: &Resource<'a>) -> [Value<'a>; 2] {
         sides::of_projection_with(resource, |attribute| {
-            self.documents.policy_of(resource, attribute).map(|text| Value::String(text.into()))
+            self.index.policy_of(resource, attribute).map(|text| Value::String(text.into()))
         })
     }
 
@@ -71,12 +73,12 @@ impl<'v, 'a> Origins<'v, 'a> {
         let shape = entry.map_or(RowShape::Attributes, |entry| entry.shape);
         let matters = |attribute: &Unknown<'_, 'a>| match name {
             _ if shape != RowShape::Attributes => shape.attributes().contains(&path::top(&attribute.path)),
-            Some(name) => path::top(&attribute.path) == name,
+            Some(name) => path::is_in(&attribute.path, name),
             None => attribute.origin.is_some(),
         };
-        let all = resource.attributes.iter().filter(|attribute| attribute.after == Some(Shown::Unknown));
+        let all = resource.attributes.iter().filter(|attribute| matches!(attribute.after, Some(Shown::Unknown)));
         let unknown: Vec<Unknown<'_, 'a>> =
-            all.filter(matters).filter(|one| self.documents.policy_of(resource, one).is_none()).collect();
+            all.filter(matters).filter(|one| self.index.policy_of(resource, one).is_none()).collect();
         let first = *unknown.first()?;
         let is_group_rule = name.and_then(|name| entry?.rule(name)) == Some(AttributeRule::GroupRules);
         let specific = match name {
@@ -88,13 +90,10 @@ impl<'v, 'a> Origins<'v, 'a> {
             Some(name) => self.memberships(resource, change, name, &unknown),
         };
         specific.map(|one| Description { is_of_references: true, ..one }).or_else(|| {
-            let ordinary = describe(change, name, self.account, self.budget);
-            let unseen = Description::unseen("widen access");
-            if ordinary.is_some_and(|one| one.text.claim == unseen.text.claim && one.details.is_empty()) {
-                only_names(&unknown)
-            } else {
-                None
-            }
+            let names = only_names(&unknown)?;
+            let ordinary = describe(change, name, self.account, self.budget)?;
+            let says_nothing = ordinary.text.claim == Description::unseen("widen access").text.claim;
+            (says_nothing && ordinary.details.is_empty()).then_some(names)
         })
     }
 
@@ -108,7 +107,7 @@ impl<'v, 'a> Origins<'v, 'a> {
             Some(arn.to_owned())
         };
         let gains = |old_arn: OldArn<'_>| {
-            open_policy::gains(&self.documents, resource, attribute, change, old_arn, self.account, self.budget)
+            open_policy::gains(self.index, resource, attribute, change, old_arn, self.account, self.budget)
         };
         let or_only_denials = |gains: Option<Description>| {
             gains.unwrap_or_else(|| further(say!("only-denials", "The policy only gains denials")))
@@ -295,7 +294,7 @@ fn is_role(kind: &str, name: &str) -> bool {
 /// The names of the other parts of the attribute `name` that get a new value.
 fn other_changes<'r>(resource: &'r Resource<'_>, name: &str) -> Vec<&'r str> {
     let mut names = Vec::new();
-    for attribute in resource.attributes.iter().filter(|attribute| path::top(&attribute.path) == name) {
+    for attribute in resource.attributes.iter().filter(|attribute| path::is_in(&attribute.path, name)) {
         let is_unset = |side: &Option<Shown<Value<'_>>>| match side {
             Some(Shown::Known(value)) => value.is_zero(),
             other => other.is_none(),

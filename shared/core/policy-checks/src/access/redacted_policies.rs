@@ -4,6 +4,7 @@
 //! value nor on whether that value changes.
 
 use plangate_findings::Grade;
+use plangate_plan::display::SENSITIVE;
 use plangate_plan::path;
 use plangate_plan::value::Value;
 use plangate_redacted_plan::Shown;
@@ -11,7 +12,6 @@ use plangate_secrets::change::outline::is_mask;
 use serde_json::Value as Json;
 
 use crate::access::describe::describe;
-use crate::access::iam::REDACTED;
 use crate::access::step_budget::StepBudget;
 use crate::access::table;
 use crate::access::table::AttributeRule;
@@ -30,7 +30,7 @@ pub(crate) fn describe_visible_part(
     budget: &StepBudget,
 ) -> Option<Description> {
     let rule = table::find(&resource.kind)?.rule(name)?;
-    let is_part = |path: &str| path::top(path) == name;
+    let is_part = |path: &str| path::is_in(path, name);
     let is_redacted = resource.attributes.iter().any(|part| is_part(&part.path) && part.outline.is_some());
     if !is_redacted || !matches!(rule, AttributeRule::Document(_) | AttributeRule::Documents) {
         return None;
@@ -67,7 +67,7 @@ fn visible_policy(text: &str) -> Option<String> {
     Value::of_document(text)?;
     let mut policy: Json = serde_json::from_str(text).ok()?;
     unify_masks(&mut policy);
-    policy.as_object_mut()?.retain(|_, value| value != REDACTED);
+    policy.as_object_mut()?.retain(|_, value| value != SENSITIVE);
 
     let statements = match policy.get_mut("Statement")? {
         Json::Array(statements) => statements.as_mut_slice(),
@@ -82,7 +82,7 @@ fn visible_policy(text: &str) -> Option<String> {
 /// A mask is not a CIDR, so an `IpAddress` condition with one would make the whole policy unparsable.
 fn compare_redacted_addresses_as_text(conditions: &mut serde_json::Map<String, Json>) {
     for (mut operator, keys) in std::mem::take(conditions) {
-        if keys.to_string().contains(REDACTED) {
+        if keys.to_string().contains(SENSITIVE) {
             operator = operator.replace("NotIpAddress", "StringNotEquals").replace("IpAddress", "StringEquals");
         }
         match (conditions.get_mut(&operator), keys) {
@@ -94,7 +94,7 @@ fn compare_redacted_addresses_as_text(conditions: &mut serde_json::Map<String, J
 
 fn unify_masks(value: &mut Json) {
     match value {
-        Json::String(text) if is_mask(text) => REDACTED.clone_into(text),
+        Json::String(text) if is_mask(text) => SENSITIVE.clone_into(text),
         Json::Array(items) => items.iter_mut().for_each(unify_masks),
         Json::Object(fields) => fields.values_mut().for_each(unify_masks),
         _ => {}

@@ -8,9 +8,10 @@ mod requests;
 mod traffic;
 
 use std::cell::{LazyCell, RefCell};
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
+use plangate_base::hashing::HashMap;
 use plangate_catalog::need::Need;
 use plangate_findings::{Finding, FindingCode, Parties};
 use plangate_plan::clauses::Subject as _;

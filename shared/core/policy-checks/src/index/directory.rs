@@ -1,11 +1,10 @@
 //! Finds resources, the unchanged ones too, by what other resources and sentences call them. No decision depends on it.
 
-use std::collections::{HashMap, HashSet};
-
+use plangate_base::hashing::{HashMap, HashSet};
 use plangate_plan::address::{AddressParts, is_data_source};
 use plangate_redacted_plan::RedactedPlanView;
 
-use super::entry::{ATTACHED_POLICY, Entry, Link, Rules};
+use super::entry::{ATTACHED_POLICY, Entry, Link};
 use super::supplement::{IndexSupplement, identifying_hole};
 
 /// Modules often add rules and policies to those of other modules.
@@ -54,9 +53,7 @@ pub struct Directory {
 
 impl Directory {
     pub(super) fn new(plan: &RedactedPlanView<'_>, mut supplement: IndexSupplement) -> Self {
-        let mut rules = Rules::default();
-        let mut entries: Vec<Entry> =
-            plan.resources.iter().map(|one| Entry::new(one, &one.address, &mut rules)).collect();
+        let mut entries: Vec<Entry> = plan.resources.iter().map(|one| Entry::new(one, &one.address)).collect();
         entries.append(&mut supplement.unchanged);
 
         let mut directory = Self { supplement, ..Self::default() };
@@ -65,7 +62,7 @@ impl Directory {
         }
         directory.entries = entries;
 
-        let mut parts = HashMap::<_, Vec<_>>::new();
+        let mut parts = HashMap::<_, Vec<_>>::default();
         for (position, entry) in directory.entries.iter().enumerate().filter(|(_, one)| !one.ends) {
             let owner = if let Some(Owner::Known(owner)) = directory.owner(entry) { Some(owner) } else { None };
             for whole in owner.into_iter().chain(directory.attached_by(entry)) {

@@ -1,7 +1,5 @@
 //! What the index keeps of one resource.
 
-use std::collections::HashMap;
-
 use plangate_catalog::summary::SummaryRule;
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
@@ -63,21 +61,8 @@ pub(super) enum Link {
     Redacted,
 }
 
-/// Remembers the rule of each type, because finding one tries many patterns.
-#[derive(Default)]
-pub(super) struct Rules(HashMap<String, Option<(usize, &'static SummaryRule)>>);
-
-impl Rules {
-    pub(super) fn of(&mut self, kind: &str) -> Option<(usize, &'static SummaryRule)> {
-        if let Some(known) = self.0.get(kind) {
-            return *known;
-        }
-        *self.0.entry(kind.to_owned()).or_insert(plangate_catalog::summary_rule(kind))
-    }
-}
-
 impl Entry {
-    pub(super) fn new(resource: &Resource<'_>, address: &str, rules: &mut Rules) -> Self {
+    pub(super) fn new(resource: &Resource<'_>, address: &str) -> Self {
         let find = |path: &str| resource.attributes.iter().find(|one| one.path == path);
         let before = |path: &str| visible_text(find(path)?.before.as_ref()?);
         let after = |path: &str| visible_text(find(path)?.after.as_ref()?);
@@ -96,7 +81,7 @@ impl Entry {
             .filter(|prefix| !matches!(*prefix, "" | "terraform"));
         let name = prefix.or(own_name).or_else(tag);
 
-        let rule = rules.of(&resource.kind);
+        let rule = plangate_catalog::summary_rule(&resource.kind);
         let mut owners = rule.iter().flat_map(|(_, rule)| &rule.part_of);
         // An id that is the name could be that of any type.
         let identifiers = IDENTIFIERS.into_iter().filter_map(text).filter(|text| Some(*text) != own_name);

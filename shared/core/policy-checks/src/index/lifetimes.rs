@@ -1,7 +1,8 @@
 //! The objects that a plan creates and destroys. Access to them, or theirs, is no loss.
 
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::BTreeSet;
 
+use plangate_base::hashing::{HashMap, HashSet};
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
 use plangate_redacted_plan::{RedactedPlanView, Shown};
@@ -16,7 +17,7 @@ pub(crate) struct Lifetimes {
 
 impl Lifetimes {
     /// The attributes by which other resources name an object.
-    pub(crate) const NAMES: [&str; 7] = ["arn", "bucket", "function_name", "id", "metadata[0].name", "name", "url"];
+    const NAMES: [&str; 7] = ["arn", "bucket", "function_name", "id", "metadata[0].name", "name", "url"];
 
     pub(super) fn new(plan: &RedactedPlanView<'_>) -> Self {
         let mut objects = Self::default();

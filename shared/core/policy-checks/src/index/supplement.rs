@@ -1,14 +1,13 @@
 //! What the index needs of a plan, and the redacted plan leaves out.
 
-use std::collections::HashMap;
-
+use plangate_base::hashing::HashMap;
 use plangate_base::parallel;
 use plangate_plan::address::{block_of_address, is_managed};
 use plangate_plan::document::{HOLE_BRACKETS, PlanDocument, Secrecy};
 use plangate_redacted_plan::{Excerpts, RedactedPlan};
 use plangate_secrets::RedactionPolicy;
 
-use super::entry::{Entry, Rules, is_indexed};
+use super::entry::{Entry, is_indexed};
 use crate::subject::Resource;
 
 /// People see only displayed addresses and redacted names from it.
@@ -46,16 +45,15 @@ impl IndexSupplement {
 }
 
 fn unchanged(plan: &PlanDocument<'_>, projection: &RedactedPlan, policy: &RedactionPolicy) -> Vec<Entry> {
-    let mut rules = Rules::default();
     let rows = plan.planned().rows.iter().filter(|row| row.is_unchanged() && is_managed(&row.address));
-    let rows: Vec<_> = rows.filter_map(|row| Some((row, rules.of(&row.kind)?.1))).collect();
+    let rows: Vec<_> = rows.filter_map(|row| Some((row, plangate_catalog::summary_rule(&row.kind)?.1))).collect();
     if rows.is_empty() || projection.counts() == Default::default() {
         return Vec::new();
     }
 
     let excerpts = Excerpts::new(plan, policy, projection.secrets_and_outside_values());
     let excerpts = parallel::map(&rows, |(row, rule)| excerpts.row(row, |name| is_indexed(&row.kind, rule, name)));
-    let entry = |one: &Resource<'_>| Entry::new(one, projection.addresses().displayed(&one.address), &mut rules);
+    let entry = |one: &Resource<'_>| Entry::new(one, projection.addresses().displayed(&one.address));
     excerpts.iter().map(entry).collect()
 }
 

@@ -1,7 +1,6 @@
 //! What remains of the data of a destroyed resource.
 
-use std::collections::HashMap;
-
+use plangate_base::hashing::HashMap;
 use plangate_base::parallel;
 use plangate_catalog::deletion::Fate;
 use plangate_findings::code;
@@ -37,7 +36,7 @@ impl Remains {
 pub fn remains(index: &WorkspaceIndex<'_, '_>) -> Vec<Option<Remains>> {
     let resources = &index.plan.resources;
     let mut all: Vec<Option<Remains>> = parallel::map(resources, by_itself);
-    let mut counts: HashMap<(&str, Remains), usize> = HashMap::new();
+    let mut counts: HashMap<(&str, Remains), usize> = HashMap::default();
     for (resource, remains) in resources.iter().zip(&all) {
         if let Some(snapshot) = remains.as_ref().filter(|remains| remains.fate == Fate::NamedSnapshot) {
             *counts.entry((&resource.kind, snapshot.clone())).or_default() += 1;

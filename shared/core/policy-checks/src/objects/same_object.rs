@@ -1,7 +1,6 @@
 //! Finds the addresses of one plan that name the same object.
 
-use std::collections::{HashMap, HashSet};
-
+use plangate_base::hashing::{HashMap, HashSet};
 use plangate_catalog::name::Collision;
 use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_plan::actions::Actions;
@@ -109,7 +108,7 @@ fn is_reported(role: Role, other: Role) -> bool {
 
 /// The holders of each object that has several.
 fn shared<'d>(rows: &[&Row<'d>], namer: &Namer<'_, 'd>) -> impl Iterator<Item = Vec<Holder>> {
-    let mut objects: HashMap<Name, Vec<Holder>> = HashMap::with_capacity(rows.len());
+    let mut objects: HashMap<Name, Vec<Holder>> = HashMap::with_capacity_and_hasher(rows.len(), Default::default());
     for (position, row) in rows.iter().enumerate() {
         let [before, after] = namer.of_row(row);
         // An ordinary replacement frees its name before it takes it again.

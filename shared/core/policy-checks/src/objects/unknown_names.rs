@@ -1,7 +1,6 @@
 //! Finds creations that may overwrite an object, where `same_object` cannot tell because a name is unknown or redacted.
 
-use std::collections::{HashMap, HashSet};
-
+use plangate_base::hashing::{HashMap, HashSet};
 use plangate_catalog::name::Collision;
 use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_plan::actions::Actions;

@@ -4,6 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_base::words::has_word;
 use plangate_plan::document::{HOLE_BRACKETS, OWN_ACCOUNT_HOLE, REGION_HOLE};
 use plangate_plan::path::{self, PathStep};
 use plangate_plan::value::Value;
@@ -228,8 +229,4 @@ fn fill_holes(text: &str, generated: &str) -> String {
 
 fn has_listed_word(name: &str) -> bool {
     name.rsplit('_').next().is_some_and(|word| has_word(LISTED_WORDS, word))
-}
-
-fn has_word(words: &str, word: &str) -> bool {
-    words.split_whitespace().any(|listed| listed == word)
 }

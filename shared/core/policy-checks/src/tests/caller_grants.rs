@@ -95,10 +95,17 @@ fn a_document_that_waits_for_the_apply_fails_unless_its_policy_had_the_role() {
     read["address"] = json!("data.aws_iam_policy_document.x");
     read["mode"] = json!("data");
     read["change"]["after_unknown"] = json!({ "json": true, "statement": [{ "resources": [true] }] });
-    for (principal, expected) in [(ACCOUNT, true), (ROLE, false)] {
-        let mut update = change("aws_kms_key", &["update"], &key(&[principal], "kms:*"), &json!({}));
-        update["change"]["after_unknown"] = json!({ "policy": true });
-        assert_eq!(fails(&[read.clone(), update]), expected, "{principal}");
+    for (principals, expected) in
+        [(&[ACCOUNT][..], true), (&[ROLE], false), (&[ROLE, ACCOUNT], true), (&[ACCOUNT, ROLE], true)]
+    {
+        let mut rows = vec![read.clone()];
+        for (number, principal) in principals.iter().enumerate() {
+            let mut update = change("aws_kms_key", &["update"], &key(&[principal], "kms:*"), &json!({}));
+            update["address"] = json!(format!("aws_kms_key.x{number}"));
+            update["change"]["after_unknown"] = json!({ "policy": true });
+            rows.push(update);
+        }
+        assert_eq!(fails(&rows), expected, "{principals:?}");
     }
 }
 

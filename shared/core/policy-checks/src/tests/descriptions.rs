@@ -26,7 +26,7 @@ fn compare_with_new_descriptions(name: &str, json: &[u8]) -> Option<(bool, bool)
         let index = WorkspaceIndex::with_predictions(&completed, &public, Some(&assessment.supplement));
         assert_eq!(*kept, describe(&records, Some(&index), None), "{name}");
     }
-    Some((redacted.omits_texts(), kept.is_some()))
+    Some((redacted.for_checks().as_public().is_none(), kept.is_some()))
 }
 
 #[test]

@@ -1,7 +1,8 @@
 //! The texts by which other resources name the resources of one type.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 
+use plangate_base::hashing::HashMap;
 use plangate_plan::clauses::Subject as _;
 use plangate_plan::clauses::values::visible;
 use plangate_plan::document::{HOLE_BRACKETS, OWN_ACCOUNT, OWN_ACCOUNT_HOLE, REGION_HOLE};

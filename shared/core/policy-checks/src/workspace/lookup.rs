@@ -1,9 +1,10 @@
 //! Reads the resources of a plan, and finds them by the texts that name them.
 
 use std::cell::{LazyCell, OnceCell, RefCell};
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use plangate_base::hashing::HashMap;
 use plangate_plan::actions::Actions;
 use plangate_plan::address::is_managed;
 use plangate_plan::clauses::values::{from_json, values_at};
@@ -16,6 +17,7 @@ use plangate_secrets::RedactionPolicy;
 
 use super::identifiers::{self, Identifiers};
 use super::object::{Kept, Named, Object, Side};
+use crate::index::WorkspaceIndex;
 use crate::sides;
 use crate::subject::Subjects;
 use crate::withheld::{has_unknown_withheld, reads_withheld};
@@ -27,6 +29,7 @@ pub(crate) struct Workspace<'m, 'd> {
     pub(crate) excerpts: Excerpts<'m, 'd>,
     pub(crate) unproven: Unproven<'m, 'd>,
     redactions: &'m RedactionPolicy,
+    index: OnceCell<Option<WorkspaceIndex<'m, 'm>>>,
     /// The managed resources that are in use.
     by_kind: OnceCell<BTreeMap<&'m str, Vec<Object<'m, 'd>>>>,
     /// Those without any secret, by their addresses.
@@ -58,6 +61,7 @@ impl<'m, 'd> Workspace<'m, 'd> {
             excerpts: Excerpts::new(document, redactions, projection.secrets()),
             unproven: Unproven::of(document),
             redactions,
+            index: OnceCell::new(),
             by_kind: OnceCell::new(),
             predictions: OnceCell::new(),
             identifiers: RefCell::default(),
@@ -74,6 +78,11 @@ impl<'m, 'd> Workspace<'m, 'd> {
             object.values = Kept::default();
         }
         Self { has_defaults: true, identifiers: RefCell::default(), parts: RefCell::default(), ..self }
+    }
+
+    /// The changed resources with their origins, as the checks see them. `None` if a value is nested too deeply.
+    pub(crate) fn index(&self) -> Option<&WorkspaceIndex<'m, 'm>> {
+        self.index.get_or_init(|| self.projection.for_checks().expose().ok().map(WorkspaceIndex::new)).as_ref()
     }
 
     fn by_kind(&self) -> &BTreeMap<&'m str, Vec<Object<'m, 'd>>> {
@@ -137,7 +146,7 @@ impl<'m, 'd> Workspace<'m, 'd> {
             referred.or_else(template).or_else(|| self.is_left_out(object, path).then_some(Value::Null))
         };
 
-        let [before, mut after]: [Value<'m>; 2] = sides::of_projection_with(&excerpt, resolve);
+        let [before, mut after]: [Value<'m>; 2] = sides::of_projection_with(&excerpt, resolve).map(without_holes);
         if let Value::Object(fields) = &mut after {
             for prediction in self.predictions(object) {
                 if let Some((_, field)) = fields.iter_mut().find(|(name, _)| *name == prediction.attribute)
@@ -160,7 +169,7 @@ impl<'m, 'd> Workspace<'m, 'd> {
 
     fn predictions(&self, object: &Object<'_, '_>) -> &[&'m Prediction] {
         let all = self.predictions.get_or_init(|| {
-            let mut all = HashMap::<_, Vec<_>>::new();
+            let mut all = HashMap::<_, Vec<_>>::default();
             let values = &self.document.predictions().values;
             if values.is_empty() || has_unknown_withheld(self.document, self.redactions) {
                 return all;
@@ -229,6 +238,19 @@ impl<'m, 'd> Workspace<'m, 'd> {
     pub(crate) fn expected(&self, object: &Object<'m, 'd>, attribute: &str, side: Side) -> String {
         identifiers::expected(object, self.values(object, side), attribute)
     }
+}
+
+/// Names and ARNs are put together from texts and references, so a text of the plan must not have the brackets of a hole.
+fn without_holes(value: Value<'_>) -> Value<'_> {
+    let has_bracket =
+        |leaf: &Value<'_>| leaf.text().is_some_and(|text| !text.is_ascii() && text.contains(HOLE_BRACKETS));
+    if !value.has_leaf(has_bracket) {
+        return value;
+    }
+    value.map_leaves(&|leaf| match leaf {
+        Value::String(text) => Value::String(text.replace(HOLE_BRACKETS, "\u{fffd}").into()),
+        other => other.clone(),
+    })
 }
 
 fn as_holes<'d>(referred: &Referred) -> Option<Value<'d>> {

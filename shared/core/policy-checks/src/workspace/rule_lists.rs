@@ -1,8 +1,9 @@
 //! The rules of security groups and network ACLs, and the routes of tables, from inline blocks and separate resources.
 
 use std::cell::OnceCell;
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
 
+use plangate_base::hashing::HashMap;
 use plangate_plan::network::{ListKind, Rule, attribute_of_rule};
 use plangate_plan::value::Value;
 

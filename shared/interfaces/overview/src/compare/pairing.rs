@@ -4,8 +4,9 @@
 //! Providers also turn `""` into null in elements that nobody has touched.
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
+use plangate_base::hashing::HashMap;
 use plangate_plan::value::Value;
 
 use crate::compare::sequence::gaps;
@@ -76,7 +77,7 @@ impl Matching<'_, '_> {
     }
 
     fn by_key(&mut self, key: impl Fn(&Value<'_>) -> Option<String>) {
-        let mut places: HashMap<String, VecDeque<usize>> = HashMap::new();
+        let mut places: HashMap<String, VecDeque<usize>> = HashMap::default();
         for (to, key) in self.come.iter().filter_map(|to| Some((*to, key(self.new.get(*to)?)?))) {
             places.entry(key).or_default().push_back(to);
         }

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::display::list_some;
+use plangate_base::hashing::distinct;
 use plangate_findings::{Detail, FindingCode, FindingRecord, Severity, code};
 use plangate_plan::actions::Actions;
 use plangate_policy_checks::consequences::{Consequence, ConsequenceKind, consequences};
@@ -14,7 +15,7 @@ use plangate_policy_checks::{Described, Description, ObjectName, Sentence, Subje
 use super::draft::Draft;
 use super::grades;
 use super::headlines;
-use super::model::{Finding, Judged, Subject, distinct};
+use super::model::{Finding, Judged, Subject};
 use crate::group::split;
 use crate::places::attribute_place;
 

@@ -2,11 +2,12 @@
 
 use plangate_base::digest::Digest;
 use plangate_base::display::capital;
+use plangate_base::hashing::distinct;
 use plangate_findings::{Detail, Severity};
 use plangate_policy_checks::Sentence;
 use plangate_policy_checks::index::Directory;
 
-use super::model::{Finding, distinct};
+use super::model::Finding;
 use super::names::Namer;
 use super::shortening::shorten;
 use super::subjects::{PLACEHOLDER, to_template};
@@ -68,7 +69,7 @@ impl Draft {
             severe.extend(short.filter(|short| *short != headline));
         }
 
-        let severe = distinct(severe.into_iter());
+        let severe = distinct(severe);
         let severe_details = severe.len();
         let details = distinct(severe.into_iter().chain(others));
         Some(Finding {

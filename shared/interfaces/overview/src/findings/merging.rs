@@ -1,11 +1,11 @@
 //! Which findings of several plans count as one, and which findings only share a headline.
 
-use std::collections::HashMap;
 use std::hash::Hash;
 
+use plangate_base::hashing::{HashMap, distinct};
 use plangate_findings::code;
 
-use super::model::{Finding, distinct};
+use super::model::Finding;
 use super::shortening::shorter_form;
 use super::subjects::{PLACEHOLDER, fill, to_template};
 
@@ -55,7 +55,7 @@ impl Finding {
         if findings.len() == 1 {
             return findings.pop();
         }
-        let mut occurrences = HashMap::<&String, usize>::new();
+        let mut occurrences = HashMap::<&String, usize>::default();
         findings
             .iter()
             .flat_map(|finding| &finding.details)
@@ -71,13 +71,13 @@ impl Finding {
                 list.push(name.map_or_else(|| detail.clone(), |name| format!("{name}: {detail}")));
             }
         }
-        let mut others = distinct(others.into_iter());
+        let mut others = distinct(others);
         if others.len() > MAX_MERGED_DETAILS {
             others.truncate(MAX_MERGED_DETAILS);
             others.push("The diff shows more".to_owned());
         }
 
-        let severe = distinct(severe.into_iter());
+        let severe = distinct(severe);
         let remedy =
             distinct(findings.iter().filter_map(|one| one.remedy.clone())).into_iter().take(MAX_MERGED_DETAILS);
         let remedy = remedy.reduce(|all, next| all + ". " + &next);
@@ -109,8 +109,8 @@ impl Finding {
         self.templates().into_iter().chain([noun]).collect()
     }
 
-    pub(super) fn with_all_objects(findings: Vec<Self>) -> Option<Self> {
-        let objects = distinct(findings.iter().flat_map(|finding| finding.objects.iter().cloned()));
+    pub(super) fn with_all_objects(mut findings: Vec<Self>) -> Option<Self> {
+        let objects = distinct(findings.iter_mut().flat_map(|finding| std::mem::take(&mut finding.objects)));
         Some(Self { objects, ..Self::union(findings)? })
     }
 }

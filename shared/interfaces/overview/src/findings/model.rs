@@ -1,11 +1,11 @@
 //! A finding as people read it.
 
-use std::collections::{BTreeSet, HashSet};
-use std::hash::Hash;
+use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 use plangate_base::digest::Digest;
 use plangate_base::display::{and_more, capital, inert, list_some};
+use plangate_base::hashing::distinct;
 use plangate_findings::FindingRecord;
 use plangate_findings::{FindingCode, Grade, Severity, quote};
 pub use plangate_plan::source_lines::SourceLine;
@@ -343,28 +343,27 @@ impl Finding {
     }
 
     /// Returns the first finding with the resources, codes and settings of all.
-    pub(super) fn union(mut findings: Vec<Self>) -> Option<Self> {
+    pub(super) fn union(findings: Vec<Self>) -> Option<Self> {
         if findings.len() == 1 {
-            return findings.pop();
+            return findings.into_iter().next();
         }
-        let resources = distinct(findings.iter().flat_map(|finding| &finding.resources)).into_iter().cloned().collect();
-        let reasons = distinct(findings.iter().flat_map(|finding| &finding.reasons)).into_iter().cloned().collect();
-        let settings = distinct(findings.iter().flat_map(|finding| &finding.settings)).into_iter().cloned().collect();
-        let grades = findings.iter().flat_map(|finding| finding.grades.iter().copied()).collect();
-        let subjects = distinct(findings.iter().flat_map(|finding| &finding.subjects)).into_iter().cloned().collect();
-        let is_vague = findings.iter().all(|finding| finding.is_vague);
-        let is_over_budget = findings.iter().any(|finding| finding.is_over_budget);
-        let ids = findings.iter().flat_map(|finding| finding.ids.iter().cloned()).collect();
+        let all = findings.into_iter().reduce(|mut all, next| {
+            all.resources.extend(next.resources);
+            all.reasons.extend(next.reasons);
+            all.settings.extend(next.settings);
+            all.grades.extend(next.grades);
+            all.subjects.extend(next.subjects);
+            all.ids.extend(next.ids);
+            all.is_vague &= next.is_vague;
+            all.is_over_budget |= next.is_over_budget;
+            all
+        })?;
         Some(Self {
-            ids,
-            resources,
-            reasons,
-            settings,
-            grades,
-            subjects,
-            is_vague,
-            is_over_budget,
-            ..findings.into_iter().next()?
+            resources: distinct(all.resources),
+            reasons: distinct(all.reasons),
+            settings: distinct(all.settings),
+            subjects: distinct(all.subjects),
+            ..all
         })
     }
 }
@@ -374,10 +373,4 @@ fn with_periods<'s>(sentences: impl Iterator<Item = &'s String>) -> String {
         sentences.map(|sentence| if sentence.ends_with('…') { sentence.clone() } else { format!("{sentence}.") }),
     )
     .join(" ")
-}
-
-/// Keeps the first of equal items.
-pub(super) fn distinct<T: Clone + Eq + Hash>(items: impl Iterator<Item = T>) -> Vec<T> {
-    let mut seen = HashSet::new();
-    items.filter(|item| seen.insert(item.clone())).collect()
 }

@@ -1,11 +1,12 @@
 //! Puts the team's own names into a finding, in place of ids and long addresses. Findings are merged before that, so no id or count depends on a name.
 
 use plangate_base::display::capital;
+use plangate_base::hashing::distinct;
 use plangate_findings::FindingCode;
 use plangate_policy_checks::index::{Directory, Entry};
 use plangate_policy_checks::{ANY_HOLDER, ObjectName, Sentence, say};
 
-use super::model::{Finding, distinct};
+use super::model::Finding;
 use super::subjects::{PLACEHOLDER, fill};
 use crate::nouns;
 
@@ -49,7 +50,7 @@ impl<'n> Namer<'n> {
         }
         Self {
             directory,
-            objects: distinct(objects.into_iter()),
+            objects: distinct(objects),
             entries,
             is_about_access: is_about_access && finding.is_recorded(),
         }
@@ -158,7 +159,7 @@ fn replace(sentence: &mut Sentence, from: &str, to: &str) {
 fn of_one_kind(objects: impl Iterator<Item = Option<ObjectName>>) -> Option<Vec<ObjectName>> {
     let objects: Vec<ObjectName> = objects.collect::<Option<_>>()?;
     let noun = &objects.first()?.noun;
-    objects.iter().all(|object| object.noun == *noun).then(|| distinct(objects.into_iter()))
+    objects.iter().all(|object| object.noun == *noun).then(|| distinct(objects))
 }
 
 /// Calls an object by its name prefix, as the summary does. It has the type of `example`, or of what that belongs to.

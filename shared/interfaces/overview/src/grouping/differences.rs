@@ -1,9 +1,10 @@
 //! Names the workspaces whose change is not the common one, and how it differs.
 
 use std::cmp::{Ordering, Reverse};
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::BTreeSet;
 
 use plangate_base::display::{capital, count, inert, list_some};
+use plangate_base::hashing::{HashMap, HashSet};
 use plangate_findings::{FindingCode, Severity, code};
 
 use super::input::GroupInput;
@@ -230,7 +231,7 @@ impl Search<'_> {
 
     /// The rarest difference comes first, and one workspace with many does not displace the others.
     fn into_facts(self) -> Vec<Fact> {
-        let mut seen = HashMap::<&[usize], usize>::new();
+        let mut seen = HashMap::<&[usize], usize>::default();
         let mut unusual = Vec::from_iter(self.unusual.iter().map(|(workspaces, text)| {
             let earlier = seen.entry(workspaces).or_default();
             *earlier += 1;
@@ -264,7 +265,7 @@ fn severities_by_address(findings: &[Finding]) -> HashMap<String, Severity> {
     let is_described = |code: &String| {
         FindingCode::of_code(code).is_some_and(|one| one.is_described() && one != FindingCode::AccessReduced)
     };
-    let mut severities = HashMap::new();
+    let mut severities = HashMap::default();
     // The most severe finding comes first.
     for finding in findings.iter().filter(|finding| finding.reasons.iter().any(is_described)) {
         for subject in &finding.subjects {

@@ -1,8 +1,7 @@
 //! What grouping needs of a run, or of a plan without one.
 
-use std::collections::{HashMap, HashSet};
-
 use plangate_base::display::inert;
+use plangate_base::hashing::{HashMap, HashSet};
 use plangate_findings::FindingRecord;
 use plangate_redacted_plan::PredictedView;
 
@@ -47,7 +46,7 @@ impl<'a> GroupInput<'a> {
 
     /// The names of the items that get a redacted or unknown value, as [`crate::items::Item::name`] has them.
     pub(super) fn uncompared_items(&self) -> HashSet<String> {
-        let Some(Overview { unreadable, unknown, .. }) = self.overview else { return HashSet::new() };
+        let Some(Overview { unreadable, unknown, .. }) = self.overview else { return HashSet::default() };
         let redacted =
             unreadable.iter().map(|value| value.address.clone().unwrap_or_else(|| format!("output.{}", value.path)));
         let unknown = unknown.unreviewable.iter().map(|value| &value.location).chain(&unknown.others);
@@ -63,9 +62,9 @@ fn destroyed_in(overview: &Overview) -> u64 {
 pub(super) fn related(runs: &[GroupInput<'_>]) -> Vec<Vec<usize>> {
     let plans =
         Vec::from_iter(runs.iter().enumerate().filter_map(|(position, run)| Some((position, run.plan.as_deref()?))));
-    let mut first_with = HashMap::<&str, usize>::new();
+    let mut first_with = HashMap::<&str, usize>::default();
     // A union-find, in which each position leads to a smaller one of its group.
-    let mut parents = HashMap::<usize, usize>::new();
+    let mut parents = HashMap::<usize, usize>::default();
     let root = |parents: &HashMap<_, _>, start| {
         std::iter::successors(Some(start), |at| parents.get(at).copied()).min().unwrap_or(start)
     };

@@ -1,9 +1,8 @@
 //! Finds the items that are equal in several workspaces, apart from their values.
 
 use std::cmp::Reverse;
-use std::collections::HashMap;
 
-use foldhash::fast::RandomState;
+use plangate_base::hashing::HashMap;
 
 use super::input::GroupInput;
 use crate::group::split;
@@ -36,7 +35,7 @@ pub(super) struct VaryingLine<'s> {
 /// Compares the runs at these `positions`.
 pub(super) fn collect(runs: &[GroupInput<'_>], positions: &[usize]) -> Vec<SharedItem> {
     let mut shared: Vec<SharedItem> = Vec::new();
-    let mut by_shape = HashMap::<Item, usize, RandomState>::default();
+    let mut by_shape = HashMap::<Item, usize>::default();
 
     for (workspace, run) in positions.iter().filter_map(|at| Some((*at, runs.get(*at)?))) {
         let Some((plan, overview)) = run.plan.as_deref().zip(run.overview) else { continue };

@@ -1,7 +1,8 @@
 //! What happens to each resource, as the summary says it.
 
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::BTreeMap;
 
+use plangate_base::hashing::{HashMap, HashSet};
 use plangate_catalog::summary::SummaryRule;
 use plangate_findings::Severity;
 use plangate_plan::actions::Actions;

@@ -1,8 +1,9 @@
 //! Compares two values by the names of their elements, and not by positions: "`ANALYTICS` true → false".
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::BTreeSet;
 
 use plangate_base::display::truncate;
+use plangate_base::hashing::HashSet;
 use plangate_findings::code;
 use plangate_plan::value::Value;
 use plangate_policy_checks::index::Directory;

@@ -1,8 +1,7 @@
 //! Names resources by their importance: "2 databases, a VPC with 9 subnets and 30 other resources".
 
-use std::collections::HashMap;
-
 use plangate_base::display::{count, list_some};
+use plangate_base::hashing::HashMap;
 use plangate_catalog::summary::Importance;
 use plangate_policy_checks::index::{Entry, Owner};
 
@@ -90,7 +89,7 @@ pub(super) struct List<'c> {
 
 impl<'c> FromIterator<Item<'c>> for List<'c> {
     fn from_iter<I: IntoIterator<Item = Item<'c>>>(items: I) -> Self {
-        Self { items: items.into_iter().collect(), parts: HashMap::new() }
+        Self { items: items.into_iter().collect(), parts: HashMap::default() }
     }
 }
 

@@ -1,7 +1,8 @@
 //! Puts each resource into a list, or among the updates.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 
+use plangate_base::hashing::HashMap;
 use plangate_catalog::summary::Importance;
 use plangate_policy_checks::index::{Entry, Owner};
 
@@ -24,7 +25,7 @@ pub(super) struct Sorter<'c> {
 impl<'c> Sorter<'c> {
     pub(super) fn new(changes: &'c Changes<'c>) -> Self {
         let mut sorter =
-            Self { changes, lists: HashMap::new(), updates: Updates::default(), followers: HashMap::new() };
+            Self { changes, lists: HashMap::default(), updates: Updates::default(), followers: HashMap::default() };
         changes.all.iter().for_each(|changed| sorter.add(*changed));
         sorter
     }

@@ -1,7 +1,6 @@
 //! The rules of a security group in few words: "adds ingress from `lb` on port 3000".
 
-use std::collections::{HashMap, HashSet};
-
+use plangate_base::hashing::{HashMap, HashSet};
 use plangate_findings::code;
 use plangate_plan::network::{ListKind, Peer, Protocol, Traffic, is_outgoing, is_rule_attribute};
 use plangate_plan::value::Value;
@@ -32,7 +31,7 @@ pub(super) fn edits(changed: Changed<'_>, changes: &Changes<'_>, [adds, removes]
 
     let mut edits = Vec::new();
     for (verb, is_added, side, other) in [(adds, true, &new, &old), (removes, false, &old, &new)] {
-        let mut kept = HashMap::<_, Vec<Ports>>::new();
+        let mut kept = HashMap::<_, Vec<Ports>>::default();
         for Flow { is_outgoing, peer, traffic } in other {
             kept.entry((is_outgoing, peer, &traffic.protocol)).or_default().push(traffic.ports);
         }
@@ -66,7 +65,7 @@ pub(super) fn edits(changed: Changed<'_>, changes: &Changes<'_>, [adds, removes]
 
 /// Drops the traffic that one rule of a group loses and another gains, as all do after an entry in the middle of a list.
 pub(super) fn fold_moves(edits: &mut Edits) {
-    let (mut added, mut removed) = (HashSet::new(), HashSet::new());
+    let (mut added, mut removed) = (HashSet::default(), HashSet::default());
     for (_, edit) in &*edits {
         if let Edit::Traffic { is_added, flow, .. } = edit {
             if *is_added { &mut added } else { &mut removed }.insert(flow.clone());

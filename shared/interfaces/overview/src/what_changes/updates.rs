@@ -1,8 +1,7 @@
 //! The line about existing objects: "Task definition `admin`: `ANALYTICS` true → false."
 
-use std::collections::{HashMap, HashSet};
-
 use plangate_base::display::{capital, count};
+use plangate_base::hashing::{HashMap, HashSet};
 use plangate_policy_checks::index::Owner;
 
 use super::changes::{Changed, Changes, Verb};
@@ -51,7 +50,7 @@ impl<'c> Updates<'c> {
         }
         // Several parts of an object can get the same tag.
         for (_, edits) in self.objects.iter_mut().filter(|(_, edits)| edits.len() > 1) {
-            let mut seen = HashSet::new();
+            let mut seen = HashSet::default();
             edits.retain(|(priority, edit)| *priority != Priority::Minor || seen.insert(edit.clone()));
         }
         self.objects.sort_by_key(|(item, edits)| {

@@ -1,6 +1,9 @@
 //! Says what a policy newly permits, and to whom.
 
+use std::sync::LazyLock;
+
 use plangate_findings::{Grade, Severity};
+use plangate_plan::display::SENSITIVE;
 use plangate_plan::document::OWN_ACCOUNT;
 
 use crate::access::iam::compare::is_covered;
@@ -12,9 +15,6 @@ use crate::access::iam::sentences::{actions, grant_sentence, lifted_denial_sente
 use crate::access::step_budget::StepBudget;
 use crate::description::Description;
 use crate::sentence::say;
-
-/// Stands for a redacted value in a policy. It is no evidence of another account.
-pub(in crate::access) const REDACTED: &str = "(sensitive value)";
 
 /// Actions with which a caller can give rights, also to itself.
 pub(super) const GIVE_RIGHTS: &str = "eks:associateaccesspolicy eks:createaccessentry iam:addusertogroup iam:attachgrouppolicy \
@@ -36,6 +36,14 @@ const TAKE_ROLES: &str = "iam:passrole sts:assumerole apprunner:updateservice be
 const ORDINARY_USE: &str = "dynamodb:getitem dynamodb:putitem ecr:batchgetimage elasticfilesystem:clientmount es:eshttpget \
     events:putevents execute-api:invoke kms:decrypt s3:getobject s3:putobject secretsmanager:getsecretvalue sns:publish \
     sqs:receivemessage sqs:sendmessage sts:assumerole";
+
+static GIVES: LazyLock<Vec<NameSet<Glob>>> = LazyLock::new(|| parse_actions(GIVE_RIGHTS));
+static TAKES: LazyLock<Vec<NameSet<Glob>>> = LazyLock::new(|| parse_actions(TAKE_ROLES));
+static USES: LazyLock<Vec<NameSet<Glob>>> = LazyLock::new(|| parse_actions(ORDINARY_USE));
+
+fn parse_actions(actions: &str) -> Vec<NameSet<Glob>> {
+    actions.split(' ').map(|action| NameSet::In(vec![Glob::literal(action, false)])).collect()
+}
 
 /// The statements of `policy` with this effect that `known` does not cover. Each has only the principals
 /// and actions that are not covered.
@@ -80,7 +88,7 @@ pub(in crate::access) fn lockout(before: &IamPolicy, after: &IamPolicy, budget: 
     let mut denials = uncovered(after, false, &before.with_effect(false), budget).into_iter();
     denials.find_map(|one| {
         let is_for_all = one.named().iter().any(|principal| principal.name == "*") || one.is_unlimited();
-        (is_for_all && one.conditions.is_empty() && one.has_any(ORDINARY_USE, budget)).then(|| actions(&one))
+        (is_for_all && one.conditions.is_empty() && one.has_any(&USES, budget)).then(|| actions(&one))
     })
 }
 
@@ -130,8 +138,8 @@ fn is_shared_issuer(provider: &str) -> bool {
 }
 
 impl Statement {
-    fn has_any(&self, actions: &str, budget: &StepBudget) -> bool {
-        actions.split(' ').any(|action| self.actions.covers(&NameSet::In(vec![Glob::literal(action, false)]), budget))
+    fn has_any(&self, actions: &[NameSet<Glob>], budget: &StepBudget) -> bool {
+        actions.iter().any(|action| self.actions.covers(action, budget))
     }
 
     fn is_unlimited(&self) -> bool {
@@ -149,14 +157,15 @@ impl Statement {
             |name: &String| name.rsplit(':').next().is_some_and(|verb| verb.chars().all(|c| "*?".contains(c)));
         matches!(self.actions, NameSet::NotIn(_))
             || self.action_names.iter().any(is_whole_service)
-            || self.has_any(GIVE_RIGHTS, budget)
-            || is_for_many && self.has_any(TAKE_ROLES, budget)
+            || self.has_any(&GIVES, budget)
+            || is_for_many && self.has_any(&TAKES, budget)
     }
 
     /// How far beyond the accounts `own` the statement reaches.
     pub(super) fn reach(&self, own: &[&str]) -> Option<Grade> {
         let of_accounts = |accounts: Vec<&str>| {
-            accounts.iter().any(|one| !own.contains(one) && *one != REDACTED).then_some(Grade::OtherAccount)
+            // A redacted value is no evidence of another account, and AWS accepts no account with this text.
+            accounts.iter().any(|one| !own.contains(one) && *one != SENSITIVE).then_some(Grade::OtherAccount)
         };
         // All conditions have to hold, so the narrowest one decides.
         let confined = self.conditions.iter().filter_map(|one| one.accounts()).map(of_accounts).min();
@@ -166,7 +175,7 @@ impl Statement {
         }
         let reach = |principal: &Principal| match principal.kind {
             _ if principal.name == "*" => of_anybody,
-            _ if principal.name == REDACTED => None,
+            _ if principal.name == SENSITIVE => None,
             "Service" => confined.flatten(),
             "Federated"
                 if is_shared_issuer(&principal.name) && !self.conditions.iter().any(|one| one.names_subject()) =>

@@ -1,9 +1,9 @@
 //! IAM policies, read strictly: if any part is not understood, the whole policy is [`Unclear`].
 
 use std::cell::RefCell;
-use std::collections::HashMap;
 use std::rc::Rc;
 
+use plangate_base::hashing::HashMap;
 use plangate_plan::json::Reader;
 use plangate_plan::value::Value;
 

@@ -1,5 +1,6 @@
 //! How much a new statement matters, where that differs from what its grades suggest.
 
+use plangate_base::words::has_word;
 use plangate_findings::{Grade, Severity};
 use plangate_plan::document::OWN_ACCOUNT;
 
@@ -71,8 +72,7 @@ impl Statement {
         let is_confined = |name: &String| {
             let name = name.to_lowercase();
             let service = name.split_once(':').map(|(service, _)| service).filter(|one| !one.contains(['*', '?']));
-            service.is_some_and(|service| !IDENTITY_SERVICES.contains(&service))
-                && !GIVE_RIGHTS.split(' ').any(|action| action == name)
+            service.is_some_and(|service| !IDENTITY_SERVICES.contains(&service)) && !has_word(GIVE_RIGHTS, &name)
         };
         let are_named = matches!(self.resources, NameSet::In(_))
             && self.resource_names.iter().all(|arn| names_one_resource(arn, account));

@@ -1,8 +1,9 @@
 //! Gathers the members of groups, teams, clusters and databases. A member has access or has none.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
+use plangate_base::hashing::HashMap;
 use plangate_findings::code;
 use plangate_plan::value::Value;
 use plangate_plan::yaml;

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
 
-use crate::policy_documents::PolicyDocuments;
+use crate::index::WorkspaceIndex;
 use crate::sides::{self, Change};
 use crate::subject::Resource;
 use crate::workspace::{Object, Workspace};
@@ -28,9 +28,9 @@ pub(super) struct Row<'r> {
 }
 
 impl<'r> Row<'r> {
-    pub(super) fn new(resource: &'r Resource<'r>, documents: &PolicyDocuments<'_, 'r>) -> Self {
+    pub(super) fn new(resource: &'r Resource<'r>, index: &WorkspaceIndex<'_, 'r>) -> Self {
         let [before, after] = sides::of_projection_with(resource, |attribute| {
-            documents.policy_of(resource, attribute).map(|text| Value::String(text.into()))
+            index.policy_of(resource, attribute).map(|text| Value::String(text.into()))
         });
         // The object stays as it is, without its address.
         let after = if resource.actions == Actions::Forget { before.clone() } else { after };

@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_findings::Severity;
 use plangate_plan::document::{Reference, Referred};
 use plangate_plan::value::Value;
+use plangate_predictions::policy_document::render;
 use plangate_redacted_plan::Attribute;
 use serde_json::{Value as Json, json};
 
@@ -18,7 +19,7 @@ use crate::access::step_budget::StepBudget;
 use crate::access::table::AttributeRule;
 use crate::access::{iam, table};
 use crate::description::Description;
-use crate::policy_documents::{PolicyDocuments, proven, render};
+use crate::index::{WorkspaceIndex, proven};
 use crate::sides::Change;
 use crate::subject::Resource;
 
@@ -44,11 +45,11 @@ struct OpenPolicy<'s> {
 
 impl OpenPolicy<'_> {
     /// The policy of the document `read`.
-    fn of_read<'a>(&mut self, documents: &PolicyDocuments<'_, 'a>, read: &Resource<'a>) -> Option<Json> {
-        if has_mark(&documents.arguments(read, 0, |_| Some(Value::Null))?) {
+    fn of_read<'a>(&mut self, index: &WorkspaceIndex<'_, 'a>, read: &Resource<'a>) -> Option<Json> {
+        if has_mark(&index.arguments(read, 0, |_| Some(Value::Null))?) {
             return None;
         }
-        let arguments = documents.arguments(read, 0, |attribute| match name_of(&attribute.path) {
+        let arguments = index.arguments(read, 0, |attribute| match name_of(&attribute.path) {
             "resources" => self.resources(attribute).or_else(|| Some(any_resource(attribute))),
             "identifiers" | "values" => self.stand_ins.arns(attribute),
             _ => None,
@@ -134,7 +135,7 @@ impl OpenPolicy<'_> {
 
 /// Describes what an unknown `attribute` with a policy grants, if anything. Returns `None` if the policy cannot be made out.
 pub(super) fn gains<'a>(
-    documents: &PolicyDocuments<'_, 'a>,
+    index: &WorkspaceIndex<'_, 'a>,
     resource: &Resource<'a>,
     attribute: &Attribute<Value<'a>>,
     change: Change<'_>,
@@ -147,7 +148,7 @@ pub(super) fn gains<'a>(
         OpenPolicy { stand_ins: StandIns::new(account, [change.before])?, old_arn, followed: BTreeSet::new() };
     let mut policy = match &attribute.origin.as_ref()?.referred {
         Referred::Policy { json, references } => parts.of_json(json, references)?,
-        _ => parts.of_read(documents, documents.read_for(resource, attribute)?)?,
+        _ => parts.of_read(index, index.read_for(resource, attribute)?)?,
     };
     parts.separate_followed(&mut policy)?;
     let OpenPolicy { stand_ins, .. } = parts;

@@ -8,7 +8,7 @@ use plangate_redacted_plan::Attribute;
 
 use crate::access::iam::UNKNOWN_ACCOUNT;
 use crate::description::{Description, codes};
-use crate::policy_documents::proven;
+use crate::index::proven;
 use crate::reference_types::has_own_arn;
 
 /// Each stand-in contains it.

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use plangate_base::words::has_part;
 use plangate_findings::{Grade, code};
 use plangate_plan::network::AddressRange;
 use plangate_plan::value::Value;
@@ -102,7 +103,7 @@ fn ports_in_words(protocol: &Value<'_>, port: &Value<'_>) -> String {
 
 /// The ranges that a list such as `authorized_networks` admits, at any depth of an attribute.
 pub(super) fn admitted(name: &str, value: &Value<'_>) -> Vec<Description> {
-    if ADDRESS_LISTS.iter().any(|part| name.contains(part)) {
+    if has_part(name, &ADDRESS_LISTS) {
         let ranges = value.leaves().into_iter().filter(|leaf| leaf.text().and_then(AddressRange::parse).is_some());
         let whole = Ports { words: OBJECT.to_owned(), only: None };
         return ranges.map(|range| opened(&whole, range).possibly(Grade::ALL)).collect();
@@ -125,7 +126,7 @@ pub(super) fn only_narrows(name: &str, before: &Value<'_>, after: &Value<'_>) ->
 }
 
 fn listed_ranges(name: &str, value: &Value<'_>) -> Vec<AddressRange> {
-    if ADDRESS_LISTS.iter().any(|part| name.contains(part)) {
+    if has_part(name, &ADDRESS_LISTS) {
         return value.texts().filter_map(AddressRange::parse).collect();
     }
     value.as_list().iter().flat_map(Value::fields).flat_map(|(name, field)| listed_ranges(name, field)).collect()

@@ -2,8 +2,8 @@
 //! unless the subnets are known.
 
 use std::cell::OnceCell;
-use std::collections::HashMap;
 
+use plangate_base::hashing::HashMap;
 use plangate_catalog::need::Need;
 use plangate_findings::Parties;
 use plangate_plan::clauses::values::{values_at, with_holes};
@@ -187,7 +187,7 @@ impl<'w, 'm, 'd> Traffic<'w, 'm, 'd> {
         let follow = |object, path: &str, kind: &str| workspace.find(kind, at(object, path).first()?, side).managed();
 
         self.balancers.get_or_init(|| {
-            let mut all = HashMap::<_, Vec<[&Object<'_, '_>; 2]>>::new();
+            let mut all = HashMap::<_, Vec<[&Object<'_, '_>; 2]>>::default();
             for (kind, action) in [(LISTENER, "default_action"), (LISTENER_RULE, "action")] {
                 for forwarder in workspace.existing(kind, side) {
                     let listener =

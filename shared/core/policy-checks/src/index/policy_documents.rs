@@ -3,52 +3,32 @@
 //! Such a policy is made from the arguments of the read, if they are all known and visible, and if the attribute is that reference alone.
 //! Everything here comes from the projection, so a hidden argument cannot show.
 
-use std::cell::RefCell;
-use std::collections::{BTreeMap, BTreeSet};
-
 use plangate_plan::actions::Actions;
 use plangate_plan::document::Referred;
 use plangate_plan::drift::is_same_policy;
 use plangate_plan::path;
 use plangate_plan::value::Value;
-use plangate_redacted_plan::{Attribute, Origin, Proof, RedactedPlanView, ResourceChange, Shown};
+use plangate_predictions::policy_document::{KIND, render};
+use plangate_redacted_plan::{Attribute, Origin, Proof, ResourceChange, Shown};
 
-use crate::index::WorkspaceIndex;
+use super::WorkspaceIndex;
 use crate::subject::Resource;
-
-pub use plangate_predictions::policy_document::{KIND, render};
 
 /// The attributes of the data source with the policy.
 const RESULTS: [&str; 2] = ["json", "minified_json"];
 /// The longest chain of documents in which each is a source of the next.
 const MAX_DEPTH: usize = 8;
 
-/// The documents of a projection.
-#[derive(Debug)]
-pub struct PolicyDocuments<'v, 'a> {
-    reads: BTreeMap<&'v str, &'v Resource<'a>>,
-    /// The addresses to which a value refers with a proof.
-    referred: BTreeSet<&'v str>,
-    rendered: RefCell<BTreeMap<&'v str, Option<String>>>,
-}
-
-impl<'v, 'a> PolicyDocuments<'v, 'a> {
-    /// Finds the documents that are read at the apply.
-    pub fn of(view: &'v RedactedPlanView<'a>) -> Self {
-        let index = WorkspaceIndex::new(view);
-        let reads = view
-            .resources
-            .iter()
-            .filter(|one| one.kind == KIND && one.actions == Actions::Read && one.details.deposed.is_none());
-        let reads = reads.filter_map(|one| Some((one.address.as_ref(), index.in_use(&one.address)?))).collect();
-        let origins = view.resources.iter().flat_map(|resource| &resource.attributes).filter_map(proven);
-        let referred = origins.flat_map(|origin| origin.referred.all()).map(|one| one.address.as_str()).collect();
-        Self { reads, referred, rendered: RefCell::default() }
-    }
-
+impl<'v, 'a> WorkspaceIndex<'v, 'a> {
     /// Whether `resource` is such a read with a known result. It changes nothing by itself.
     pub fn is_known_read(&self, resource: &ResourceChange<'_, Value<'_>>) -> bool {
-        self.referred.contains(resource.address.as_ref()) && self.text_of(&resource.address, 0).is_some()
+        let referred = || {
+            let origins = self.plan.resources.iter().flat_map(|resource| &resource.attributes).filter_map(proven);
+            origins.flat_map(|origin| origin.referred.all()).map(|one| one.address.clone()).collect()
+        };
+        resource.kind == KIND
+            && self.referred.get_or_init(referred).contains(resource.address.as_ref())
+            && self.text_of(&resource.address, 0).is_some()
     }
 
     /// Whether an attribute of `resource` gets the policy that it has.
@@ -74,19 +54,15 @@ impl<'v, 'a> PolicyDocuments<'v, 'a> {
         resource: &ResourceChange<'_, Value<'_>>,
         attribute: &Attribute<Value<'_>>,
     ) -> Option<&'v Resource<'a>> {
+        let read = self.referenced_read(attribute)?;
         let is_policy = attribute.path.contains("polic") && !attribute.path.contains(['.', '[']);
-        if !is_policy || !resource.kind.starts_with("aws_") || resource.actions == Actions::Read {
-            return None;
-        }
-        self.referenced_read(attribute)
+        (is_policy && resource.kind.starts_with("aws_") && resource.actions != Actions::Read).then_some(read)
     }
 
     /// The read whose result an attribute is proven to be.
     pub(crate) fn referenced_read(&self, attribute: &Attribute<Value<'_>>) -> Option<&'v Resource<'a>> {
         match &proven(attribute)?.referred {
-            Referred::One(one) if RESULTS.contains(&one.attribute.as_str()) => {
-                self.reads.get(one.address.as_str()).copied()
-            }
+            Referred::One(one) if RESULTS.contains(&one.attribute.as_str()) => self.read_at(&one.address),
             _ => None,
         }
     }
@@ -124,14 +100,18 @@ impl<'v, 'a> PolicyDocuments<'v, 'a> {
         Some(if matches!(referred, Referred::List(_)) { Value::Array([text].into()) } else { text })
     }
 
+    fn read_at(&self, address: &str) -> Option<&'v Resource<'a>> {
+        self.in_use(address).filter(|one| one.kind == KIND && one.actions == Actions::Read)
+    }
+
     fn text_of(&self, address: &str, depth: usize) -> Option<String> {
-        let (address, read) = self.reads.get_key_value(address)?;
+        let read = self.read_at(address)?;
         if let Some(known) = self.rendered.borrow().get(address) {
             return known.clone();
         }
         let text = if depth < MAX_DEPTH { self.arguments(read, depth, |_| None) } else { None };
         let text = text.as_ref().and_then(render);
-        self.rendered.borrow_mut().insert(address, text.clone());
+        self.rendered.borrow_mut().insert(address.to_owned(), text.clone());
         text
     }
 }
