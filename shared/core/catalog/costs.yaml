@@ -17,9 +17,15 @@ priced:
       - {each: root, like: aws_ebs_volume}
       - {each: disks, like: aws_ebs_volume}
       - {if: {monitoring: set}, price: metric, quantity: [7]}
+    purchase_options:
+      - {if: {count(instance_market_options): set}}
+      - {if: {launch_template.name>aws_launch_template.instance_market_options.market_type: set}}
   aws_autoscaling_group:
     values:
       instances: {from: [desired_capacity, min_size], takes_all: true}
+      on_demand_share: {from: [mixed_instances_policy.instances_distribution.on_demand_percentage_above_base_capacity], default: 100}
+      market: {from: [launch_template.name>aws_launch_template.instance_market_options.market_type,
+        launch_template.id>aws_launch_template.instance_market_options.market_type, launch_configuration>aws_launch_configuration.spot_price]}
       instance_type:
         from: [mixed_instances_policy.launch_template.override.instance_type,
           mixed_instances_policy.launch_template.launch_template_specification.launch_template_id>aws_launch_template.instance_type,
@@ -34,6 +40,9 @@ priced:
       - {price: "ec2/{instance_type}", quantity: [instances]}
       - {each: disks, like: aws_ebs_volume, quantity: [instances]}
       - {if: {warm_pool.pool_state: Running}, sized_by: [warm_pool]}
+    purchase_options:
+      - {if: {on_demand_share: {below: 100}}, sized_by: [on_demand_share, mixed_instances_policy.instances_distribution.on_demand_base_capacity]}
+      - {if: {market: set}}
   aws_ec2_host:
     values:
       family: {from: [instance_family, instance_type], part: 1}
@@ -64,6 +73,7 @@ priced:
       - {price: "ec2/{instance_type}", quantity: [scaling_config.desired_size]}
       - {each: disks, like: aws_ebs_volume, quantity: [scaling_config.desired_size]}
       - {if: {disks: unset}, price: ebs/gp2, quantity: [disk_size, scaling_config.desired_size]}
+    purchase_options: [{if: {capacity_type: {not: ON_DEMAND}}, sized_by: [capacity_type]}]
   aws_ecs_service:
     values:
       launch_type: {from: [launch_type, capacity_provider_strategy.capacity_provider, task_definition>aws_ecs_task_definition.requires_compatibilities]}
@@ -78,6 +88,7 @@ priced:
       # Neither the service nor the plan's task definitions say where it runs.
       - {if: {tasks: set, launch_type: unset}, sized_by: [task_definition]}
       - {if: {launch_type: [FARGATE, FARGATE_SPOT], system: {matches: WINDOWS}}}
+    purchase_options: [{if: {capacity_provider_strategy.capacity_provider: FARGATE_SPOT}, sized_by: [capacity_provider_strategy]}]
 
   aws_nat_gateway:
     lines:
@@ -163,12 +174,16 @@ priced:
       # Only a Multi-AZ cluster has instances of its own.
       - {if: {db_cluster_instance_class: set}, sized_by: [allocated_storage, iops, storage_type]}
       - {if: {serverlessv2_scaling_configuration.min_capacity: {above: 1}}}
+      - {if: {engine_mode: serverless, scaling_configuration.auto_pause: unset}, sized_by: [scaling_configuration.min_capacity]}
+    paid_by: [aws_rds_cluster_instance, cluster_identifier]
     by_use: {}
   aws_rds_cluster_instance:
     values:
       engine: {from: [engine], as: {aurora: "0016", aurora-mysql: "0016", aurora-postgresql: "0021"}}
       storage: {from: [cluster_identifier>aws_rds_cluster.storage_type], default: aurora, as: {aurora: rds, aurora-iopt1: rds-io-optimized}}
+      minimum: {from: [cluster_identifier>aws_rds_cluster.serverlessv2_scaling_configuration.min_capacity]}
     lines:
+      - {if: {instance_class: db.serverless}, price: "{storage}-serverless", quantity: [minimum]}
       - {if: {instance_class: {none: db.serverless}}, price: "{storage}/CreateDBInstance:{engine}/single-az/{instance_class}"}
       - {if: {instance_class: {none: db.serverless}, performance_insights_retention_period: {above: 7}}, each: ., like: performance insights}
     by_use: {instance_class: db.serverless}
@@ -182,7 +197,9 @@ priced:
       # A month has 31 days here.
       - {price: rds-insights/amr, quantity: [performance_insights_retention_period, "0.032258", cores], above: [31]}
   aws_docdb_cluster_instance:
-    lines: [{if: {instance_class: {none: db.serverless}}, price: "docdb/{instance_class}"}]
+    lines:
+      - {if: {instance_class: {none: db.serverless}}, price: "docdb/{instance_class}"}
+      - {if: {instance_class: db.serverless}, sized_by: [cluster_identifier>aws_docdb_cluster.serverless_v2_scaling_configuration.min_capacity]}
     by_use: {instance_class: db.serverless}
     left_out: extended support
   aws_dynamodb_table:
@@ -206,7 +223,7 @@ priced:
       engine: {from: [engine], default: redis}
       shards: {from: [num_node_groups], default: 1}
       replicas: {from: [replicas_per_node_group], default: 0}
-    # The state has both ways to count the nodes, and a plan changes only the one that is configured. So the larger count holds.
+    alternatives: [[num_cache_clusters], [num_node_groups, replicas_per_node_group]]
     lines:
       - {price: "elasticache/{engine}/{node_type}", quantity: [shards]}
       - {price: "elasticache/{engine}/{node_type}", quantity: [shards, replicas]}

@@ -119,6 +119,23 @@ rds-io-optimized:
   hourly: true
   source: "NobleNeet/AWSPricingCalculator_forTAE pricing/generated/builds/20261011T122134Z-eb75cf3e/indexes/AmazonRDS/us-east-1/index.json"
 
+# For a capacity unit of Aurora Serverless v2. PostgreSQL stands for MySQL too.
+rds-serverless:
+  service: AmazonRDS
+  filters: {productFamily: ServerlessV2, databaseEngine: Aurora PostgreSQL}
+  usage: 'Aurora:ServerlessV2Usage'
+  unit: [ACU-Hr]
+  hourly: true
+  source: "infracost/infracost internal/resources/aws/rds_cluster_instance.go"
+
+rds-io-optimized-serverless:
+  service: AmazonRDS
+  filters: {productFamily: ServerlessV2, databaseEngine: Aurora PostgreSQL}
+  usage: 'Aurora:ServerlessV2IOOptimizedUsage'
+  unit: [ACU-Hr]
+  hourly: true
+  source: "infracost/infracost internal/resources/aws/rds_cluster_instance.go"
+
 # Storage and IOPS are listed once per engine, at the same price; PostgreSQL stands for all.
 rds-storage:
   service: AmazonRDS

@@ -1,17 +1,32 @@
 //! `--prices` and the policy's `max_monthly_increase`, with made-up prices.
 
+use std::collections::BTreeSet;
+
 use serde_json::{Value, json};
 
 use crate::project::{Project, create, plan, row};
 
 fn prices(downloaded_at: &str) -> Value {
-    let usual = json!({
+    let mut usual = json!({
         "ec2/small": "0.1", "ec2/large": "1", "ebs/gp2": "0.1", "ebs/gp3": "0.2", "ebs-iops/gp3": "0.01", "eks": "0.2",
         "rds/createdbinstance:0002/single-az/small": "0.2", "rds/createdbinstance:0002/multi-az/small": "0.4",
         "rds-storage/gp2-storage": "0.2", "rds-storage/multi-az-gp2-storage": "0.4", "elasticache/redis/small": "0.1",
         "fargate-cpu": "0.04", "fargate-memory": "0.01", "nat-gateway": "0.05", "load-balancer-application": "0.02", "secret": "0.4",
         "dynamodb-read": "0.001", "dynamodb-write": "0.001",
     });
+    for (price, keys) in [
+        ("0.01", "public-ipv4"),
+        ("0.1", "ec2-host/small load-balancer-network load-balancer-classic vpc-endpoint transit-gateway-vpn transit-gateway-vpc \
+            network-firewall resolver-interface rds/createdbinstance:0016/single-az/small rds-serverless docdb/small opensearch/small \
+            redshift/small msk/small msk-storage mq/single-az/small kinesis-shard alarm"),
+        ("0.2", "mq/multi-az/small"),
+        ("0.3", "alarm-high-resolution"),
+        ("1", "ec2-host/large rds/createdbinstance:0016/single-az/large docdb/large hosted-zone waf-rule kms-key"),
+        ("50", "private-ca-short-lived"),
+        ("400", "private-ca"),
+    ] {
+        keys.split(' ').for_each(|key| usual[key] = price.into());
+    }
     let regions = json!({ "eu-west-1": usual, "us-west-2": { "ec2/small": "0.2", "ebs/gp2": "0.2" } });
     json!({ "schema": "plangate.prices.v1", "downloaded_at": downloaded_at, "regions": regions })
 }
@@ -75,29 +90,82 @@ fn cost_line(project: &Project, plans: &str) -> Option<String> {
     comment.lines().find(|line| line.starts_with("Cost")).map(str::to_owned)
 }
 
+fn cluster(minimum: u8) -> Value {
+    json!({ "id": "orders", "cluster_identifier": "orders", "serverlessv2_scaling_configuration": [{ "min_capacity": minimum }] })
+}
+
+/// Each case has its line, the type, both sides, and the expected result.
+fn cases(table: &str) -> impl Iterator<Item = (usize, &str, [Value; 2], &str)> {
+    table.lines().zip(1..).filter(|(line, _)| line.contains('|') && !line.starts_with('#')).map(|(line, number)| {
+        let [kind, before, after, expected] = line.split('|').map(str::trim).collect::<Vec<_>>().try_into().unwrap();
+        (number, kind, [before, after].map(|side| serde_json::from_str(side).unwrap()), expected)
+    })
+}
+
+fn cost_in_words(kind: &str, before: &Value, after: &Value) -> String {
+    let definition = json!({ "id": "api", "family": "api", "cpu": "1 vCPU", "memory": "2048" });
+    let cost = cost(&project([
+        unchanged("aws_launch_template.web", &template("large")),
+        unchanged("aws_ecs_task_definition.api", &definition),
+        unchanged("aws_rds_cluster.orders", &cluster(8)),
+        change(&format!("{kind}.a"), before, after),
+    ]));
+
+    let mut found = Vec::from_iter(cost["monthly_usd"].as_f64().map(|usd| usd.to_string()));
+    found.extend((cost["not_priced"] != 0).then(|| "not priced".to_owned()));
+    found.extend((cost["depends_on_use"] != 0).then(|| "by use".to_owned()));
+    found.join(" ")
+}
+
 #[test]
 fn each_case_has_its_cost() {
-    let lines =
-        include_str!("costs.txt").lines().zip(1..).filter(|(line, _)| line.contains('|') && !line.starts_with('#'));
-    let wrong = lines.filter_map(|(line, number)| {
-        let [kind, before, after, expected] = line.split('|').map(str::trim).collect::<Vec<_>>().try_into().unwrap();
-        let [before, after] = [before, after].map(|side| serde_json::from_str(side).unwrap());
-        let definition = json!({ "id": "api", "family": "api", "cpu": "1 vCPU", "memory": "2048" });
-        let others = [
-            unchanged("aws_launch_template.web", &template("large")),
-            unchanged("aws_ecs_task_definition.api", &definition),
-        ];
-        let cost = cost(&project(others.into_iter().chain([change(&format!("{kind}.a"), &before, &after)])));
-
-        let mut found = Vec::from_iter(cost["monthly_usd"].as_f64().map(|usd| usd.to_string()));
-        found.extend((cost["not_priced"] != 0).then(|| "not priced".to_owned()));
-        found.extend((cost["depends_on_use"] != 0).then(|| "by use".to_owned()));
-        let found = found.join(" ");
+    let wrong = cases(include_str!("costs.txt")).filter_map(|(number, kind, [before, after], expected)| {
+        let found = cost_in_words(kind, &before, &after);
         (found != expected)
             .then(|| format!("cli/review/tests/review/costs.txt:{number}: `{found}`, and not `{expected}`"))
     });
     let wrong: Vec<_> = wrong.collect();
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+}
+
+#[test]
+fn each_price_rule_saves_on_the_way_down_what_it_adds_on_the_way_up() {
+    let mut untested: BTreeSet<_> = plangate_catalog::costs().priced.keys().filter(|kind| !kind.contains(' ')).cloned().collect();
+    let mut wrong = Vec::new();
+    for (number, kind, [smaller, larger], more) in cases(include_str!("resizes.txt")) {
+        untested.remove(kind);
+        let less = if more == "not priced" { more.to_owned() } else { format!("-{more}") };
+        let found = [cost_in_words(kind, &smaller, &larger), cost_in_words(kind, &larger, &smaller)];
+        if found.each_ref().map(|one| one.trim_end_matches(" by use")) != [more, &less] {
+            wrong.push(format!("cli/review/tests/review/resizes.txt:{number}: {found:?}, and not `{more}`"));
+        }
+    }
+    assert!(wrong.is_empty() && untested.is_empty(), "\n{}\nwithout a line: {untested:?}", wrong.join("\n"));
+}
+
+#[test]
+fn each_serverless_instance_pays_the_minimum_of_its_cluster() {
+    let values = json!({ "instance_class": "db.serverless", "cluster_identifier": "orders" });
+    let [a, b] = ["a", "b"].map(|name| unchanged(&format!("aws_rds_cluster_instance.{name}"), &values));
+    let cost = cost(&project([a, b, change("aws_rds_cluster.orders", &cluster(2), &cluster(7))]));
+    assert_eq!((cost["monthly_usd"].as_f64(), &cost["not_priced"]), (Some(730.0), &json!(0)));
+}
+
+#[test]
+fn no_saving_is_shown_beside_what_may_cost_more() {
+    let deleted = |address| change(address, &json!({}), &Value::Null);
+    for (other, usd) in [
+        (create("aws_memorydb_cluster.a", &json!({})), None),
+        (create("aws_lambda_function.a", &json!({})), None),
+        (create("aws_iam_role.a", &json!({})), Some(-146.0)),
+        (deleted("aws_memorydb_cluster.a"), Some(-146.0)),
+    ] {
+        assert_eq!(cost(&project([deleted("aws_eks_cluster.a"), other.clone()]))["monthly_usd"].as_f64(), usd, "{other}");
+
+        let apart = project([deleted("aws_eks_cluster.a")]);
+        apart.write("other.json", plan([other]).to_string());
+        assert_eq!(cost_line(&apart, "plan.json other.json").unwrap().contains("-146 USD"), usd.is_some());
+    }
 }
 
 #[test]

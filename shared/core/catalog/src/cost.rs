@@ -49,6 +49,12 @@ pub struct PriceRule {
     /// Names that the lines can use like attributes.
     pub values: BTreeMap<String, NamedValue>,
     pub lines: Vec<PriceLine>,
+    /// The ways to buy it at another price, such as Spot. Only `if` and `sized_by` count. A change between them is not priced.
+    pub purchase_options: Vec<PriceLine>,
+    /// Two groups of attributes that count the same thing. The state has both, and a plan changes only the one that is configured.
+    pub alternatives: Option<[Vec<String>; 2]>,
+    /// A type, and its attribute that names this resource. If the workspace has such resources, they pay in its place.
+    pub paid_by: Option<(String, String)>,
     /// When its use is charged too. Without clauses: always.
     pub by_use: Option<Clauses>,
     /// A fixed charge that the lines leave out, in words for people.

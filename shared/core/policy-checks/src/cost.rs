@@ -94,6 +94,8 @@ fn estimate_with_gaps(workspace: Workspace<'_, '_>, prices: &Prices) -> (CostEst
         }
     }
     estimate.is_notable |= estimate.monthly_usd.is_some_and(|sum| sum != Usd::ZERO);
+    estimate.may_cost_more = !unpriced.is_empty() || estimate.depends_on_use > 0;
+    estimate.monthly_usd = CostEstimate::total([&estimate]);
     estimate.sort_items();
     (estimate, unpriced)
 }
@@ -129,26 +131,35 @@ impl<'m, 'd> Estimator<'_, 'm, 'd> {
 
     /// Unchanged resources count too, because a launch template or a task definition can change their size.
     fn priced(&self, object: &Object<'m, 'd>, rule: &'static PriceRule) -> Effect {
+        let side = if object.exists(Side::After) { Side::After } else { Side::Before };
+        if let Some((kind, link)) = &rule.paid_by
+            && !self.workspace.parts_of(object, (kind, link), side).0.is_empty()
+        {
+            return Effect { depends_on_use: rule.by_use.is_some() && is_added(object), ..Effect::default() };
+        }
+
         let former = self.workspace.values(object, Side::Before);
         let (mut before, mut after) = (Charges::default(), Charges::default());
         if !is_added(object) {
             before = Charges::read(self.workspace, Side::Before, former, &Value::Null, rule);
         }
         if object.exists(Side::After) {
-            after = Charges::read(self.workspace, Side::After, &self.values_after(object), former, rule);
+            after = Charges::read(self.workspace, Side::After, &self.values_after(object, rule), former, rule);
         }
 
         let regions = [Side::Before, Side::After].map(|side| self.region(object, side));
         let stays = !is_added(object) && object.exists(Side::After);
-        let keeps_size = stays && before.inputs == after.inputs && regions[0] == regions[1];
+        let is_bought_otherwise = stays && before.purchase != after.purchase;
+        let keeps_size = stays && !is_bought_otherwise && before.inputs == after.inputs && regions[0] == regions[1];
         // A service that names one revision of a task definition stays on it.
         let keeps_revision = !object.is_changed() && after.has_broken_link;
         if keeps_size || keeps_revision {
             return Effect::default();
         }
 
+        let of_purchase = is_bought_otherwise.then(|| "its purchase option changes, such as to or from Spot".to_owned());
         let mut effect = Effect {
-            gap: after.gap.clone().or(before.gap.clone()),
+            gap: of_purchase.or(after.gap.clone()).or(before.gap.clone()),
             is_costly: true,
             left_out: rule.left_out.as_deref(),
             ..Effect::default()
@@ -171,7 +182,8 @@ impl<'m, 'd> Estimator<'_, 'm, 'd> {
         if stays && before.links == after.links && before.linked != after.linked {
             monthly = f64::max(monthly, 0.0);
         }
-        effect.depends_on_use = after.depends_on_use && (is_added(object) || monthly < 0.0);
+        let ends_fixed_price = after.quantities.is_empty() && !before.quantities.is_empty();
+        effect.depends_on_use = after.depends_on_use && (!before.depends_on_use || ends_fixed_price);
         // The known part of a new resource is the least that it costs. That of any other change could look like a saving.
         if effect.gap.is_none() || is_added(object) {
             effect.monthly = Usd::from_dollars(monthly);
@@ -179,16 +191,31 @@ impl<'m, 'd> Estimator<'_, 'm, 'd> {
         effect
     }
 
-    /// A redacted value that stays is the same as before, so that it is no resize.
-    fn values_after(&self, object: &Object<'m, 'd>) -> Value<'m> {
+    /// A redacted value that stays is the same as before, so that it is no resize. A count that another one has outdated is unset.
+    fn values_after(&self, object: &Object<'m, 'd>, rule: &PriceRule) -> Value<'m> {
         let mut values = self.workspace.values(object, Side::After).clone();
         let former = self.workspace.values(object, Side::Before);
-        if let Value::Object(fields) = &mut values
-            && former.has_redacted()
-        {
-            let changed = changed_attributes(object);
-            for (name, value) in fields.iter_mut().filter(|(name, _)| !changed.iter().any(|one| one == name)) {
-                *value = former.get(name).clone();
+        let outdated = match rule.alternatives.as_ref().filter(|_| object.exists(Side::Before)) {
+            Some([one, other]) => {
+                let changed = changed_attributes(object);
+                let changes = |names: &[String]| names.iter().any(|name| changed.contains(name));
+                match (changes(one), changes(other)) {
+                    (true, false) => other.as_slice(),
+                    (false, true) => one,
+                    _ => &[],
+                }
+            }
+            None => &[],
+        };
+
+        let changed = former.has_redacted().then(|| changed_attributes(object));
+        if let Value::Object(fields) = &mut values {
+            for (name, value) in fields {
+                if outdated.iter().any(|one| one == name) {
+                    *value = Value::Null;
+                } else if changed.as_ref().is_some_and(|changed| !changed.iter().any(|one| one == name)) {
+                    *value = former.get(name).clone();
+                }
             }
         }
         values

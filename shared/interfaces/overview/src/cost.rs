@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use plangate_base::display::{and_more, inert, list_some};
-use plangate_policy_checks::cost::{CostEstimate, CostItem, Usd};
+use plangate_policy_checks::cost::{CostEstimate, CostItem};
 
 use crate::fact::{Fact, FactKind, Weight};
 
@@ -19,11 +19,13 @@ pub(crate) fn to_fact(estimates: &[(&str, &CostEstimate)]) -> Option<Fact> {
     }
 
     let mut parts = Vec::new();
-    if let Some(amount) = Usd::sum(all().map(|estimate| estimate.monthly_usd)) {
+    if let Some(amount) = CostEstimate::total(all()) {
         let left_out: BTreeSet<_> = all().flat_map(|estimate| &estimate.left_out).map(|text| inert(text)).collect();
         let without =
             if left_out.is_empty() { String::new() } else { format!(", not counting {}", list_some(left_out, 3)) };
         parts.push(format!("{amount} USD a month at list prices{without}"));
+    } else if all().flat_map(|estimate| &estimate.items).any(|item| item.monthly_usd.is_some()) {
+        parts.push("may rise or fall".to_owned());
     }
     match all().map(|estimate| estimate.depends_on_use).sum() {
         0 => {}

@@ -19,6 +19,8 @@ pub(super) struct Charges<'m> {
     /// Why some are missing.
     pub(super) gap: Option<String>,
     pub(super) depends_on_use: bool,
+    /// For each purchase option that may apply, what decides how much is bought in that way.
+    pub(super) purchase: Vec<Option<Vec<Value<'m>>>>,
     /// Every value that was read. If they are equal on both sides, so is the cost, even if it is not known.
     pub(super) inputs: Vec<Value<'m>>,
     /// The attributes that name other resources, and the values that were read in those.
@@ -40,11 +42,12 @@ impl<'m> Charges<'m> {
         let mut charges = Self::default();
         let mut reader = Reader { workspace, side, rule, block: resource, former, charges: &mut charges };
         reader.add_lines(1.0);
-        // This is no input, because a change of the use alone has no fixed price.
+        // These are no inputs, because they do not enter an amount.
         let mut ignored = Self::default();
         let mut reader = Reader { charges: &mut ignored, ..reader };
-        charges.depends_on_use = rule.by_use.as_ref().is_some_and(|clauses| reader.holds(clauses) != Ok(false));
-        charges
+        let depends_on_use = rule.by_use.as_ref().is_some_and(|clauses| reader.holds(clauses) != Ok(false));
+        let purchase = rule.purchase_options.iter().map(|option| reader.purchase(option)).collect();
+        Self { depends_on_use, purchase, ..charges }
     }
 }
 
@@ -97,6 +100,11 @@ impl<'r, 'm, 'd> Reader<'r, 'm, 'd> {
             }
         }
         Ok(())
+    }
+
+    fn purchase(&mut self, option: &PriceLine) -> Option<Vec<Value<'m>>> {
+        let may_apply = self.holds(&option.condition) != Ok(false);
+        may_apply.then(|| option.sized_by.iter().flat_map(|term| self.values(term)).collect())
     }
 
     fn holds(&mut self, clauses: &Clauses) -> Result<bool, String> {

@@ -17,9 +17,12 @@ pub struct CostEstimate {
     /// The day of its download.
     pub prices_date: String,
     pub prices_are_old: bool,
-    /// The sum of the items. `None` if none has an amount.
+    /// The sum of the items, as [`Self::total`] gives it.
     pub monthly_usd: Option<Usd>,
-    /// The number of new resources whose use is charged.
+    /// Whether something that the plan adds or changes is not priced, or newly charged by use.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub may_cost_more: bool,
+    /// The number of resources whose use is newly charged.
     pub depends_on_use: u64,
     pub not_priced: u64,
     /// Fixed charges that the amounts leave out.
@@ -47,12 +50,22 @@ impl CostEstimate {
             prices_date: prices.day(),
             prices_are_old: prices.is_old,
             monthly_usd: None,
+            may_cost_more: false,
             depends_on_use: 0,
             not_priced: 0,
             left_out: BTreeSet::new(),
             is_notable: false,
             items: Vec::new(),
         }
+    }
+
+    /// Sums estimates. `None` without any amount, and for a saving that the rest of the change may outweigh.
+    pub fn total<'e>(all: impl IntoIterator<Item = &'e Self> + Clone) -> Option<Usd> {
+        // An estimate that withholds its saving still has the items.
+        let amount = |one: &Self| one.monthly_usd.or_else(|| Usd::sum(one.items.iter().map(|item| item.monthly_usd)));
+        let sum = Usd::sum(all.clone().into_iter().map(amount))?;
+        let is_doubtful = sum < Usd::ZERO && all.into_iter().any(|one| one.may_cost_more);
+        if is_doubtful { None } else { Some(sum) }
     }
 
     pub(super) fn add(&mut self, item: CostItem) {
@@ -80,7 +93,7 @@ impl Usd {
     }
 
     /// `None` if there is no amount at all.
-    pub fn sum(amounts: impl IntoIterator<Item = Option<Self>>) -> Option<Self> {
+    fn sum(amounts: impl IntoIterator<Item = Option<Self>>) -> Option<Self> {
         amounts.into_iter().flatten().reduce(|sum, amount| Self(sum.0.saturating_add(amount.0)))
     }
 

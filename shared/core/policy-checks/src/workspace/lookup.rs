@@ -209,7 +209,7 @@ impl<'m, 'd> Workspace<'m, 'd> {
     }
 
     /// The resources of a type whose attribute names `owner`, and whether another one may.
-    pub(super) fn parts_of(
+    pub(crate) fn parts_of(
         &self,
         owner: &Object<'m, 'd>,
         (kind, link): (&str, &str),
