@@ -1,4 +1,4 @@
-//! What a reader of a comment sees before any click: what changes, and the headlines. Their details are folded.
+//! What a reader of a comment sees before any click: the headlines, and what changes. Their details are folded.
 
 use plangate_base::display::count;
 use plangate_overview::{Fact, FactKind, VerdictLine, Weight, describe_omitted};
@@ -24,7 +24,11 @@ pub(crate) fn summary(facts: &[Fact]) -> String {
     let lines = facts.iter().filter(|fact| fact.kind == FactKind::Summary).map(|fact| sentences(&fact.text));
     // GitLab executes a line that begins with a slash, and a stored line can be anything.
     let lines = lines.filter(|line| line.starts_with(|first: char| first.is_ascii_alphanumeric()));
-    lines.map(|line| format!("{line}\n\n")).collect()
+    match Vec::from_iter(lines).as_slice() {
+        [] => String::new(),
+        [line] => format!("{line}\n\n"),
+        lines => format!("- {}\n\n", lines.join("\n- ")),
+    }
 }
 
 /// Says how much plangate could judge, unless there are findings and the title of the folded diff says it.

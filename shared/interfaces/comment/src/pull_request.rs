@@ -69,10 +69,10 @@ pub fn with_whole_plans(comment: &PullRequestComment<'_>) -> (String, Vec<RunId>
     let FirstScreen { rows, details, is_whole } = first_screen::alerts(facts, verdict, is_open, LIMIT / 3);
     let top = [
         head(comment, &entries),
-        if is_open || !is_pending { String::new() } else { first_screen::summary(&group.facts) },
         table::write(&entries, state, LIMIT / 8),
         results::write(comment.workspaces, LIMIT / 8),
         rows,
+        if is_open || !is_pending { String::new() } else { first_screen::summary(&group.facts) },
         rejections::write(comment),
         readers::write(comment),
         redaction_notice(comment),

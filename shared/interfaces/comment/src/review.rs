@@ -24,15 +24,16 @@ pub fn of_review(review: &ReviewSummary<'_>) -> String {
     let is_open = is_short(&sections);
     let verdict = (!review.plans.is_empty()).then_some(review.group.verdict);
     let summary = if is_open { String::new() } else { first_screen::summary(&review.group.facts) };
-    let mut text = heading(review) + &summary + &table(&review.plans);
+    let mut text = heading(review) + &table(&review.plans);
 
     let (comparisons, context) = fold_comparisons(&review.group.facts, LIMIT / 16);
     let context =
         if context.is_empty() { String::new() } else { fold("Context", false, &fitting_rows(&context, LIMIT / 16).0) };
-    let room = LIMIT.saturating_sub(MARGIN + MIN_DIFF_LENGTH + length(&text) + length(&comparisons) + length(&context));
+    let fixed: usize = [&text, &summary, &comparisons, &context].into_iter().map(|part| length(part)).sum();
+    let room = LIMIT.saturating_sub(MARGIN + MIN_DIFF_LENGTH + fixed);
     let FirstScreen { rows, details, is_whole: has_all_facts } =
         first_screen::alerts(&review.group.facts, verdict, is_open, room);
-    text += &(rows + &comparisons);
+    text += &(rows + &summary + &comparisons);
     let around = first_screen::coverage(verdict, is_open) + &details;
 
     let title = (review.plans.len() == 1).then(|| first_screen::plan_title(verdict));

@@ -32,7 +32,7 @@ pub fn of_run(view: &RunView, change: Option<&RedactedPlanView<'_>>) -> String {
     let context: Vec<&Fact> = context.collect();
     let FirstScreen { rows, details: folded_facts, is_whole: has_all_facts } =
         first_screen::alerts(&summary.facts, None, false, LIMIT / 2);
-    let facts = rows + &folded_facts;
+    let facts = rows + &first_screen::summary(&summary.facts) + &folded_facts;
     let head = head(view, &summary, &facts) + &details(view, &context);
     let RunSummary { overview: Some(overview), findings, .. } = summary else { return bounded(&head, "") };
     let text = overview.text(&TextStyle { marks: Marks::Diff, narrow: true, ..TextStyle::default() });
@@ -52,7 +52,6 @@ fn head(view: &RunView, summary: &RunSummary<'_>, facts: &str) -> String {
         text += &format!("{}\n\n", summary.tally());
     }
     text.extend(summary.verdict().map(|verdict| format!("{verdict}\n\n")));
-    text += &first_screen::summary(&summary.facts);
     text += facts;
     text += if facts.ends_with("</details>\n") { "\n" } else { "" };
     let mut row = |label: &str, value: &str| text += &format!("- {}: {value}\n", capital(label));

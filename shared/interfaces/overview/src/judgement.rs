@@ -56,8 +56,8 @@ pub struct Judgement {
     /// Whether `expected` has only listed fields as text. Release 0.7 has stored all of them.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(crate) has_listed_texts: bool,
-    /// Empty in one that release 0.7 has stored.
-    #[serde(skip_serializing_if = "WhatChanges::is_empty")]
+    /// Empty in one that release 0.7 has stored. A CLI of 0.8 could not read a list under the former name.
+    #[serde(rename = "summary", alias = "what_changes", skip_serializing_if = "WhatChanges::is_empty")]
     pub what_changes: WhatChanges,
     /// `None` without a price file.
     #[serde(skip_serializing_if = "Option::is_none")]

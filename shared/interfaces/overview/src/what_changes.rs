@@ -1,4 +1,4 @@
-//! What a plan changes, in at most three lines: destructions, updates and creations. It is made from redacted values only.
+//! What a plan changes, with a line for each object that matters: destructions, updates and creations. It is made from redacted values only.
 //!
 //! ```text
 //! resources ── parts join their owners ──┬── destroyed, replaced, created ── lists ──┬── lines
@@ -10,6 +10,8 @@ mod comparison;
 mod edit;
 mod lists;
 mod omitted;
+mod outputs;
+mod proof;
 mod resources;
 mod sorter;
 mod statements;
@@ -20,20 +22,42 @@ mod values;
 use std::collections::BTreeSet;
 
 use plangate_base::display::count;
-use plangate_findings::{Detail, FindingCode, FindingRecord};
+use plangate_findings::FindingRecord;
 use plangate_policy_checks::index::{Owner, WorkspaceIndex};
 use plangate_redacted_plan::RedactedPlanView;
 use serde::{Deserialize, Serialize};
 
-use self::changes::{Changed, Changes, Resource, Verb};
+use self::changes::{Changes, Resource, Verb};
 use self::lists::{Item, List};
 use self::sorter::Sorter;
 use crate::fact::{Fact, FactKind, Weight};
 use crate::findings::Finding;
 
-/// The lines, each empty or with whole sentences. They are safe to print, and have names in backticks.
+/// One more line counts the other updates.
+pub(crate) const MAX_LINES: usize = 6;
+
+/// The lines about destructions, about updates and about additions. They are safe to print, and have names in backticks.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct WhatChanges(pub [String; 3]);
+#[serde(from = "[Stored; 3]")]
+pub struct WhatChanges(pub [Vec<String>; 3]);
+
+#[derive(Deserialize)]
+#[serde(untagged)]
+enum Stored {
+    Lines(Vec<String>),
+    /// As release 0.8 has stored it.
+    Paragraph(String),
+}
+
+impl From<[Stored; 3]> for WhatChanges {
+    fn from(parts: [Stored; 3]) -> Self {
+        Self(parts.map(|part| match part {
+            Stored::Lines(lines) => lines,
+            Stored::Paragraph(text) if text.is_empty() => Vec::new(),
+            Stored::Paragraph(text) => vec![text],
+        }))
+    }
+}
 
 impl WhatChanges {
     /// `planned` is the plan of `index` without its predictions.
@@ -45,8 +69,19 @@ impl WhatChanges {
     ) -> Self {
         let changes = &Changes::new(planned, index, findings);
         let Sorter { mut lists, updates, mut followers, .. } = Sorter::new(changes);
-        let mut sentence =
-            |verb, words: &str| lists.remove(&verb).map(|list| format!("{words} {}.", list.into_words(verb, changes)));
+        let outputs = outputs::to_line(&planned.outputs, changes.all.is_empty());
+        let others = other_effects(planned, changes);
+        let is_only_new = others.is_empty() && proof::changes_nothing_existing(planned, changes, records);
+
+        // Each kind of change has one line, and the gravest get the others.
+        let has_additions = lists.contains_key(&Verb::Create);
+        let further = [!updates.is_empty(), outputs.is_some(), !others.is_empty() && !has_additions];
+        let mut spare = MAX_LINES.saturating_sub(lists.len() + further.into_iter().filter(|has| *has).count());
+        let mut lines_of = |verb, spare: &mut usize| {
+            let lines = lists.remove(&verb).map(|list| to_lines(list, verb, 1 + *spare, changes)).unwrap_or_default();
+            *spare -= lines.len().saturating_sub(1);
+            lines
+        };
         let mut following = |cause| {
             followers.remove(&cause).into_iter().flatten().map(|(verb, list)| {
                 match (verb, list.into_words(Verb::Update, changes)) {
@@ -56,40 +91,37 @@ impl WhatChanges {
             })
         };
 
-        let mut endings: Vec<String> = sentence(Verb::Destroy, "Destroys").into_iter().collect();
-        endings.extend(sentence(Verb::Replace, "Replaces"));
+        let mut endings = [Verb::Destroy, Verb::Replace].map(|verb| lines_of(verb, &mut spare)).concat();
         let replaced = changes.all.iter().filter(|one| one.verb == Verb::Replace);
         let effects: BTreeSet<_> = replaced.filter_map(|one| one.by_value(&one.rule()?.if_replaced)).collect();
-        endings.extend(effects.into_iter().map(|effect| format!("{effect}.")));
-        endings.extend(following(Verb::Replace));
-        endings.extend(sentence(Verb::Forget, "Stops managing"));
+        append(&mut endings, effects.into_iter().map(|effect| format!("{effect}.")));
+        append(&mut endings, following(Verb::Replace));
+        endings.extend(lines_of(Verb::Forget, &mut spare));
 
-        let mut updates = updates.into_sentences(changes);
-        updates.extend(following(Verb::Update));
+        let mut updates = updates.into_lines(1 + spare, changes);
+        spare = spare.saturating_sub(updates.len().saturating_sub(1));
+        append(&mut updates, following(Verb::Update));
+        updates.extend(outputs);
 
-        let others = other_effects(planned, changes);
-        let outputs = planned.outputs.iter().filter(|output| !output.actions.is_no_op()).count();
-        if changes.all.is_empty() && outputs > 0 {
-            updates.push(format!("Changes {}.", count(outputs as u64, "output")));
+        let mut additions = lines_of(Verb::Create, &mut spare);
+        append(&mut additions, others);
+        append(&mut additions, is_only_new.then(|| "Nothing existing changes.".to_owned()));
+
+        let mut parts = [endings, updates, additions];
+        if let Some(last) = parts.iter_mut().rfind(|lines| !lines.is_empty()) {
+            append(last, omitted::to_sentence(planned));
         }
-        let only_adds = others.is_empty() && planned.plan.drift.is_empty() && only_creates_objects(changes, records);
-        let mut additions: Vec<String> = sentence(Verb::Create, "Adds").into_iter().chain(others).collect();
-        additions.extend(only_adds.then(|| "Nothing existing changes.".to_owned()));
-
-        let mut lines = [endings, updates, additions];
-        if let Some(last) = lines.iter_mut().rfind(|sentences| !sentences.is_empty()) {
-            last.extend(omitted::to_sentence(planned));
-        }
-        let mut lines = lines.map(|sentences| sentences.join(" "));
-        if let Some(first) = lines.iter_mut().find(|line| !line.is_empty() && planned.plan.options.is_partial()) {
+        if planned.plan.options.is_partial()
+            && let Some(first) = parts.iter_mut().flatten().next()
+        {
             first.insert_str(0, "Partial plan. ");
         }
-        Self(lines)
+        Self(parts)
     }
 
-    /// Iterates over the lines that are not empty.
+    /// Iterates over the lines.
     pub fn lines(&self) -> impl Iterator<Item = &String> {
-        self.0.iter().filter(|line| !line.is_empty())
+        self.0.iter().flatten()
     }
 
     pub(crate) fn is_empty(&self) -> bool {
@@ -103,6 +135,35 @@ impl WhatChanges {
 
 pub(crate) fn to_fact(line: &str) -> Fact {
     Fact::new("summary", line, Weight::Plain).with_kind(FactKind::Summary)
+}
+
+/// Returns at most `max` lines. The last has all objects that are left.
+fn to_lines(list: List<'_>, verb: Verb, max: usize, changes: &Changes<'_>) -> Vec<String> {
+    let mut groups = list.into_groups(verb, max, changes);
+    let only_creates = || changes.all.iter().all(|one| one.verb == Verb::Create);
+    if groups.len() > max {
+        // The first few of many new objects would seem to be what the plan is about.
+        let rest = groups.split_off(if only_creates() { 0 } else { max - 1 });
+        groups.push(List::joined(rest));
+    }
+    let words = match verb {
+        Verb::Destroy => "Destroys",
+        Verb::Replace => "Replaces",
+        Verb::Forget => "Stops managing",
+        Verb::Update => "Changes",
+        Verb::Create => "Adds",
+    };
+    groups.into_iter().map(|group| format!("{words} {}.", group.into_words(verb, changes))).collect()
+}
+
+/// Adds sentences to the last line.
+fn append(lines: &mut Vec<String>, sentences: impl IntoIterator<Item = String>) {
+    for sentence in sentences {
+        match lines.last_mut() {
+            Some(last) => last.extend([" ", &sentence]),
+            None => lines.push(sentence),
+        }
+    }
 }
 
 fn other_effects(plan: &RedactedPlanView<'_>, changes: &Changes<'_>) -> Vec<String> {
@@ -119,31 +180,4 @@ fn other_effects(plan: &RedactedPlanView<'_>, changes: &Changes<'_>) -> Vec<Stri
         ("Defers", counted(plan.plan.deferred.len(), "change")),
     ];
     effects.into_iter().filter_map(|(verb, objects)| Some(format!("{verb} {}.", objects?))).collect()
-}
-
-/// A creation can also run a program, take over an object, or configure one.
-fn only_creates_objects(changes: &Changes<'_>, records: &[FindingRecord]) -> bool {
-    let directory = changes.directory;
-    let is_new_object = |Changed { entry, verb, .. }: &Changed<'_>| {
-        let has_new_owner =
-            matches!(directory.owner(entry), Some(Owner::Known(one) | Owner::Likely(one)) if one.is_created);
-        // A type that the catalog does not know can be a setting of the account.
-        *verb == Verb::Create && entry.rule.is_some() && (!entry.is_part() || (has_new_owner && !entry.hides_owner()))
-    };
-    let is_first_plan = directory.is_all_new();
-    let reaches_further = |record: &FindingRecord| {
-        let Some(finding) = record.to_real_finding() else { return true };
-        let is_part =
-            record.address.as_deref().and_then(|address| directory.at(address)).is_some_and(|one| one.is_part());
-        match (finding.reason, finding.detail) {
-            // The unknown name is the id of its new owner.
-            (_, Some(Detail::UnknownName)) => !(is_part && is_first_plan),
-            (FindingCode::SameObject | FindingCode::ProgramExecution, _) | (_, Some(Detail::WritesMetricOf(_))) => true,
-            (reason, _) => reason.is_harm() && !is_part,
-        }
-    };
-    !changes.all.is_empty()
-        && changes.all.iter().all(|one| is_new_object(one) && !one.reaches_existing())
-        && !directory.runs_provisioner()
-        && !records.iter().any(reaches_further)
 }

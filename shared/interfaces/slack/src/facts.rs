@@ -1,7 +1,7 @@
 //! The facts of a decision as lines below each other, which a phone can show. Slack reads no markup in rich text.
 
 use plangate_base::display::{capital, truncate};
-use plangate_overview::{Fact, FactKind};
+use plangate_overview::{Fact, FactKind, Weight};
 use serde_json::{Value, json};
 
 use crate::text::{TEXT_LIMIT, date, length};
@@ -13,8 +13,10 @@ const ROOM: usize = 7_000;
 
 /// The blocks with `facts`, each part of which is cut after `max_chars`. Those that need attention come first.
 pub(crate) fn blocks(facts: &[Fact], max_chars: usize) -> Vec<Value> {
-    let (alerts, context) =
+    let (mut alerts, context) =
         facts.iter().cloned().partition::<Vec<_>, _>(|fact| fact.needs_attention() || fact.kind == FactKind::Summary);
+    // The list of changes must not push a severe headline off a phone's screen.
+    alerts.sort_by_key(|fact| fact.weight != Weight::Danger);
     let paragraphs = [alerts, context].into_iter().filter(|facts| !facts.is_empty());
     paragraphs.map(|facts| rich_text(&paragraph(&facts, max_chars))).collect()
 }

@@ -25,21 +25,25 @@ summaries:
       aurora-postgresql: Aurora PostgreSQL cluster, aurora-mysql: Aurora MySQL cluster}}}
   - {types: [aws_eks_cluster], noun: EKS cluster, importance: high, described_by: [version]}
   - {types: [aws_dynamodb_table], importance: high}
-  - {types: [aws_elasticache_replication_group, aws_elasticache_cluster, aws_elasticache_serverless_cache], noun: cache, importance: high}
-  - {types: [aws_opensearch_domain, aws_elasticsearch_domain], noun: OpenSearch domain, importance: high}
-  - {types: [aws_msk_cluster], noun: Kafka cluster, importance: high}
+  - {types: [aws_elasticache_replication_group, aws_elasticache_cluster, aws_elasticache_serverless_cache], noun: cache, importance: high,
+     described_by: [engine, engine_version, node_type]}
+  - {types: [aws_opensearch_domain, aws_elasticsearch_domain], noun: OpenSearch domain, importance: high, described_by: [engine_version]}
+  - {types: [aws_msk_cluster], noun: Kafka cluster, importance: high, described_by: [kafka_version]}
   - {types: [aws_redshift_cluster, aws_docdb_cluster, aws_neptune_cluster, aws_efs_file_system], importance: high}
   - {types: [aws_ecs_service], noun: ECS service, importance: high, follows_as: Redeploys, reaches_existing_by: [load_balancer]}
-  - {types: [aws_lb, aws_elb], importance: high}
-  - {types: [aws_cloudfront_distribution], noun: CloudFront distribution, importance: high}
+  - {types: [aws_lb, aws_elb], importance: high, variants: {internal: {"false": public load balancer}}}
+  - {types: [aws_cloudfront_distribution], noun: CloudFront distribution, importance: high, described_by: [origin.domain_name]}
   - {types: [aws_apigatewayv2_api, aws_api_gateway_rest_api], noun: API, importance: high}
-  - {types: [aws_lambda_function], noun: function, importance: high, described_by: [runtime], edits: {source_code_hash: new code, filename: new code}}
-  - {types: [aws_instance], noun: EC2 instance, importance: high, described_by: [instance_type]}
+  - {types: [aws_lambda_function], noun: function, importance: high, described_by: [runtime, image_uri],
+     edits: {source_code_hash: new code, filename: new code}}
+  - {types: [aws_instance], noun: EC2 instance, importance: high, described_by: [instance_type, ami]}
   - {types: [aws_autoscaling_group], noun: Auto Scaling group, importance: high, reaches_existing_by: [target_group_arns, load_balancers]}
   - {types: [aws_s3_bucket, aws_s3_directory_bucket, aws_sqs_queue, aws_sns_topic, aws_ebs_volume], importance: high}
   - {types: [aws_ecs_cluster], noun: ECS cluster, importance: high}
   - {types: [aws_vpc], importance: high, described_by: [cidr_block]}
-  - {types: [aws_ecs_task_definition, aws_ecr_repository, aws_route53_zone, aws_acm_certificate, aws_cognito_user_pool, aws_sfn_state_machine]}
+  - {types: [aws_ecs_task_definition], described_by: [container_definitions.image]}
+  - {types: [aws_ecrpublic_repository], noun: public repository}
+  - {types: [aws_ecr_repository, aws_route53_zone, aws_acm_certificate, aws_cognito_user_pool, aws_sfn_state_machine]}
   - {types: [aws_customer_gateway, aws_lambda_layer_version]}
   - {types: [aws_wafv2_web_acl], noun: firewall}
   - {types: [aws_cloudwatch_metric_alarm, aws_cloudwatch_composite_alarm], noun: alarm, described_by: [metric_name]}
@@ -65,7 +69,7 @@ summaries:
   - {types: [aws_vpn_gateway], part_of: {vpc_id: aws_vpc}, is_counted: true}
   - {types: [aws_eks_node_group], noun: node group, part_of: {cluster_name: aws_eks_cluster}, is_counted: true, importance: high, described_by: [instance_types]}
   - {types: [aws_rds_cluster_instance], noun: instance, part_of: {cluster_identifier: aws_rds_cluster}, is_counted: true, importance: high}
-  - {types: [aws_route53_record], part_of: {zone_id: aws_route53_zone}, is_counted: true}
+  - {types: [aws_route53_record], part_of: {zone_id: aws_route53_zone}, is_counted: true, described_by: [type, records, alias.name]}
   - {types: [aws_lb_listener], part_of: {load_balancer_arn: aws_lb}, described_by: [port]}
   - {types: [aws_lb_listener_rule], noun: listener rule, part_of: {listener_arn: aws_lb_listener},
      described_by: [condition.host_header.values, condition.path_pattern.values]}
@@ -113,6 +117,7 @@ summaries:
   - {types: [aws_sqs_queue_*], part_of: {queue_url: aws_sqs_queue}}
   - {types: [aws_sns_topic_policy, aws_sns_topic_data_protection_policy], noun: policy, part_of: {arn: aws_sns_topic}}
   - {types: [aws_sns_topic_subscription], noun: subscription, part_of: {topic_arn: aws_sns_topic}, described_by: [protocol],
+     variants: {protocol: {email: email subscription}},
      if_replaced: {protocol: {email: Replaced subscriptions must be confirmed again, https: Replaced subscriptions must be confirmed again}}}
   - {types: [aws_dynamodb_resource_policy], part_of: {resource_arn: aws_dynamodb_table}}
   - {types: [aws_db_instance_automated_backups_replication], noun: backup replication, part_of: {source_db_instance_arn: aws_db_instance}}
@@ -121,11 +126,13 @@ summaries:
   - {types: [aws_secretsmanager_secret_version], noun: secret value, part_of: {secret_id: aws_secretsmanager_secret}}
   - {types: [aws_secretsmanager_secret_rotation], noun: secret rotation, part_of: {secret_id: aws_secretsmanager_secret|aws_db_instance|aws_rds_cluster}}
   - {types: [aws_secretsmanager_secret_policy], noun: policy, part_of: {secret_arn: aws_secretsmanager_secret}}
-  - {types: [aws_lambda_permission, aws_lambda_alias, aws_lambda_function_url, aws_lambda_event_source_mapping,
+  - {types: [aws_lambda_event_source_mapping], part_of: {function_name: aws_lambda_function}, described_by: [event_source_arn]}
+  - {types: [aws_lambda_permission, aws_lambda_alias, aws_lambda_function_url,
              aws_lambda_function_event_invoke_config, aws_lambda_provisioned_concurrency_config], part_of: {function_name: aws_lambda_function}}
   - {types: [aws_ecr_repository_policy, aws_ecr_lifecycle_policy], part_of: {repository: aws_ecr_repository}}
-  - {types: [aws_cloudwatch_event_target], noun: target, part_of: {rule: aws_cloudwatch_event_rule}}
-  - {types: [aws_cloudwatch_log_metric_filter, aws_cloudwatch_log_subscription_filter], part_of: {log_group_name: aws_cloudwatch_log_group}}
+  - {types: [aws_cloudwatch_event_target], noun: target, part_of: {rule: aws_cloudwatch_event_rule}, described_by: [arn]}
+  - {types: [aws_cloudwatch_log_metric_filter], part_of: {log_group_name: aws_cloudwatch_log_group}}
+  - {types: [aws_cloudwatch_log_subscription_filter], part_of: {log_group_name: aws_cloudwatch_log_group}, described_by: [destination_arn]}
 
 access_sentences:
   - {attribute: role_arn, may_be: administrative, claim: role, text: "<The object> uses role {role_arn}"}

@@ -8,7 +8,7 @@ use plangate_secrets::free_text::has_omission;
 
 use crate::subject::Resource;
 
-const NAME_ATTRIBUTES: [&str; 10] = [
+const NAME_ATTRIBUTES: [&str; 11] = [
     "name",
     "identifier",
     "cluster_identifier",
@@ -17,6 +17,7 @@ const NAME_ATTRIBUTES: [&str; 10] = [
     "alarm_name",
     "family",
     "function_name",
+    "repository_name",
     "key",
     "bucket",
 ];
@@ -36,6 +37,8 @@ pub struct Entry {
     pub kind: String,
     /// What the team calls it. A replaced one has its former name.
     pub name: Option<String>,
+    /// The `Name` tag of its replacement, if that differs and the tag is its name.
+    pub successor: Option<String>,
     /// What other resources call it after the apply.
     pub(super) exact_name: Option<String>,
     /// The catalog's rule for the type, with its position.
@@ -68,10 +71,8 @@ impl Entry {
         let after = |path: &str| visible_text(find(path)?.after.as_ref()?);
         let text = |path: &str| before(path).or_else(|| after(path));
         let latest = |path: &str| after(path).or_else(|| before(path));
-        let tag = || match find("tags").and_then(|tags| tags.after.as_ref().or(tags.before.as_ref())) {
-            Some(Shown::Known(tags)) => tags.get("Name").text(),
-            _ => latest("tags.Name"),
-        };
+        let old_tag = name_tag(resource, |one| one.before.as_ref());
+        let new_tag = name_tag(resource, |one| one.after.as_ref());
         let names = || name_attributes(&resource.kind).chain([DOMAIN]);
         let own_name = names().find_map(text);
         let prefix =
@@ -79,7 +80,10 @@ impl Entry {
         let prefix = prefix
             .map(|prefix| prefix.trim_end_matches(['-', '_']))
             .filter(|prefix| !matches!(*prefix, "" | "terraform"));
-        let name = prefix.or(own_name).or_else(tag);
+        // What is destroyed must not get the name of its successor.
+        let is_lost = resource.actions.destroys();
+        let name = prefix.or(own_name).or(if is_lost { old_tag } else { new_tag.or(old_tag) });
+        let is_retagged = resource.actions.replaces() && name == old_tag && new_tag != old_tag;
 
         let rule = plangate_catalog::summary_rule(&resource.kind);
         let mut owners = rule.iter().flat_map(|(_, rule)| &rule.part_of);
@@ -89,6 +93,7 @@ impl Entry {
             address: address.to_owned(),
             kind: plangate_catalog::canonical(&resource.kind).to_owned(),
             name: name.map(str::to_owned),
+            successor: new_tag.filter(|_| is_retagged).map(str::to_owned),
             exact_name: names().find_map(latest).map(str::to_owned),
             rule,
             is_created: resource.actions.creates(),
@@ -108,6 +113,17 @@ impl Entry {
     /// Whether the attribute that names its owner is redacted.
     pub const fn hides_owner(&self) -> bool {
         matches!(self.link, Some((_, Link::Redacted)))
+    }
+}
+
+fn name_tag<'r, 'a>(
+    resource: &'r Resource<'a>,
+    side: impl Fn(&'r Attribute<Value<'a>>) -> Option<&'r Shown<Value<'a>>>,
+) -> Option<&'r str> {
+    let find = |path: &str| side(resource.attributes.iter().find(|one| one.path == path)?);
+    match find("tags") {
+        Some(Shown::Known(tags)) => tags.get("Name").text(),
+        _ => visible_text(find("tags.Name")?),
     }
 }
 

@@ -10,22 +10,28 @@ use super::input::GroupInput;
 use super::workspace_names::WorkspaceNames;
 use crate::fact::Fact;
 use crate::group::split;
-use crate::what_changes::to_fact;
+use crate::what_changes::{MAX_LINES, to_fact};
 
-const MAX_DESTRUCTION_ROWS: usize = 3;
 /// One more counts the other destructions, and updates and additions have one each.
-pub(super) const MAX_ROWS: usize = MAX_DESTRUCTION_ROWS + 3;
+const MAX_DESTRUCTION_ROWS: usize = MAX_LINES - 3;
+pub(super) const MAX_ROWS: usize = MAX_LINES + 1;
 
 /// A line, and the sorted positions of the runs that have it.
-type SharedLine<'a> = (&'a str, Vec<usize>);
+type SharedLine = (String, Vec<usize>);
 
 pub(super) fn merge(runs: &[GroupInput<'_>], names: &WorkspaceNames<'_>) -> Vec<Fact> {
+    if let [first, others @ ..] = runs
+        && others.iter().all(|other| other.judgement.what_changes == first.judgement.what_changes)
+    {
+        return first.judgement.what_changes.to_facts();
+    }
+
     let [destructions, updates, additions] = [0, 1, 2].map(|number| distinct_lines(runs, number));
-    let scoped = |(line, positions): &SharedLine<'_>| match positions.len() < runs.len() {
+    let scoped = |(line, positions): &SharedLine| match positions.len() < runs.len() {
         true => format!("In {}: {line}", names.list(positions, MAX_NAMED_WORKSPACES)),
-        false => (*line).to_owned(),
+        false => line.clone(),
     };
-    let most_common = |lines: &[SharedLine<'_>], what: &str| {
+    let most_common = |lines: &[SharedLine], what: &str| {
         let others: Vec<usize> = runs_after(lines, 1).into_iter().collect();
         let mut text = scoped(lines.first()?);
         if !others.is_empty() {
@@ -43,16 +49,16 @@ pub(super) fn merge(runs: &[GroupInput<'_>], names: &WorkspaceNames<'_>) -> Vec<
     rows.iter().map(|row| to_fact(row)).collect()
 }
 
-/// The line of the most workspaces comes first.
-fn distinct_lines<'a>(runs: &[GroupInput<'a>], number: usize) -> Vec<SharedLine<'a>> {
+/// Joins the lines of each run about one kind of change. That of the most workspaces comes first.
+fn distinct_lines(runs: &[GroupInput<'_>], number: usize) -> Vec<SharedLine> {
     let lines = runs.iter().enumerate().filter_map(|(at, run)| Some((at, run.judgement.what_changes.0.get(number)?)));
-    let mut equal = split(lines.filter(|(_, line)| !line.is_empty()).collect(), |&(_, line)| line);
+    let mut equal = split(lines.filter(|(_, lines)| !lines.is_empty()).collect(), |&(_, lines)| lines);
     equal.sort_by_key(|same| Reverse(same.len()));
-    equal.iter().filter_map(|same| Some((same.first()?.1.as_str(), same.iter().map(|(at, _)| *at).collect()))).collect()
+    equal.iter().filter_map(|same| Some((same.first()?.1.join(" "), same.iter().map(|(at, _)| *at).collect()))).collect()
 }
 
 /// The runs whose line is not among the first `shown`.
-fn runs_after(lines: &[SharedLine<'_>], shown: usize) -> BTreeSet<usize> {
+fn runs_after(lines: &[SharedLine], shown: usize) -> BTreeSet<usize> {
     lines.iter().skip(shown).flat_map(|(_, positions)| positions).copied().collect()
 }
 

@@ -3,6 +3,7 @@
 use plangate_base::display::{count, list_some};
 use plangate_base::hashing::HashMap;
 use plangate_catalog::summary::Importance;
+use plangate_findings::code;
 use plangate_policy_checks::index::{Entry, Owner};
 
 use super::changes::{Changed, Changes, Verb};
@@ -16,6 +17,8 @@ const MAX_NAMES: usize = 3;
 const MAX_NOUNS_WITH_NAMES: usize = 3;
 /// With more nouns, or more of their parts, only the parts that the catalog counts are mentioned.
 const MAX_NOUNS_WITH_PARTS: usize = 2;
+/// More objects are told apart only by their nouns.
+const MAX_DESCRIBED: usize = 30;
 const MAX_CHARS: usize = 180;
 /// The room that is kept for each further noun.
 const NOUN_CHARS: usize = 16;
@@ -102,6 +105,45 @@ impl<'c> List<'c> {
         self.parts.entry(&owner.address).or_default().push(part);
     }
 
+    /// Makes a list for each object, which those share that would read the same. With more than `max`, the objects of one noun share one.
+    /// There can still be more.
+    pub(super) fn into_groups(mut self, verb: Verb, max: usize, changes: &Changes<'_>) -> Vec<Self> {
+        self.items.sort_by_key(|item| item.rank);
+        let matters = |item: &Item<'_>| !item.is_helper && (verb != Verb::Create || item.rank.0 < Importance::Minor);
+        let (items, others): (Vec<_>, Vec<_>) = std::mem::take(&mut self.items).into_iter().partition(matters);
+
+        let described = |item: &Item<'_>| {
+            let changed = item.entry().and_then(|entry| changes.of(entry)).filter(|_| verb != Verb::Destroy);
+            let description = changed.and_then(|one| resources::description(one, changes));
+            (item.noun.clone(), description, changed.and_then(|one| one.entry.successor.clone()))
+        };
+        let mut groups = if items.len() <= MAX_DESCRIBED { split(items.clone(), described) } else { Vec::new() };
+        if groups.is_empty() || groups.len() > max {
+            groups = split(items, |item| item.noun.clone());
+        }
+
+        let mut lists = Vec::new();
+        for items in groups {
+            let owners = items.iter().filter_map(Item::entry);
+            let parts = owners.filter_map(|owner| self.parts.remove_entry(owner.address.as_str())).collect();
+            lists.push(Self { items, parts });
+        }
+        // The last one counts what does not matter.
+        let rest = Self { items: others, parts: self.parts };
+        let last = Self::joined(lists.pop().into_iter().chain([rest]));
+        lists.push(last);
+        lists
+    }
+
+    pub(super) fn joined(lists: impl IntoIterator<Item = Self>) -> Self {
+        let mut all = Self::default();
+        for list in lists {
+            all.items.extend(list.items);
+            all.parts.extend(list.parts);
+        }
+        all
+    }
+
     /// Names the most important resources, and counts the others.
     pub(super) fn into_words(mut self, verb: Verb, changes: &Changes<'_>) -> String {
         let mut rest = self.items.len() + self.parts.values().map(Vec::len).sum::<usize>();
@@ -164,6 +206,13 @@ impl<'c> List<'c> {
             [only] if length >= Length::Named => format!("{} {}", only.noun, name(only).unwrap_or_default()),
             _ => counted(group.len(), group.first().map_or("", |first| &first.noun)),
         };
+        if let [only] = group
+            && let Some(successor) = only.entry().and_then(|entry| entry.successor.as_ref())
+            && length >= Length::Named
+            && verb == Verb::Replace
+        {
+            words += &format!(" with {}", code(successor));
+        }
         let ends = matches!(verb, Verb::Destroy | Verb::Replace);
         if length >= Length::Named && group.len() > 1 && (ends || group.len() <= MAX_NAMES) {
             notes.push(list_some(group.iter().filter_map(name), MAX_NAMES));
@@ -177,13 +226,13 @@ impl<'c> List<'c> {
         }
 
         let parts = group.iter().filter_map(|item| self.parts.get(item.entry()?.address.as_str())).flatten();
-        let mut parts = split(parts.collect(), |part| nouns::of_entry(part.entry));
+        let mut parts = split(parts.collect(), |part| part.noun());
         if !has_parts || parts.len() > MAX_NOUNS_WITH_PARTS {
             parts.retain(|same| same.iter().all(|part| part.rule().is_some_and(|rule| rule.is_counted)));
         }
         parts.sort_by_key(|same| same.first().map(|part| Item::new(**part).rank));
         let counts: Vec<String> =
-            parts.iter().filter_map(|same| Some(counted(same.len(), &nouns::of_entry(same.first()?.entry)))).collect();
+            parts.iter().filter_map(|same| Some(counted(same.len(), &same.first()?.noun()))).collect();
 
         words.extend((!notes.is_empty()).then(|| format!(" ({})", notes.join(": "))));
         let with = if ends { "along with" } else { "with" };

@@ -2,6 +2,7 @@
 
 use plangate_base::display::list_some;
 use plangate_findings::code;
+use plangate_plan::clauses::values::values_at;
 use plangate_plan::network::ListKind;
 use plangate_plan::path::top;
 use plangate_plan::value::Value;
@@ -9,7 +10,7 @@ use plangate_redacted_plan::{Attribute, Shown};
 
 use super::changes::{Changed, Changes, Verb, is_document};
 use super::edit::{Edit, Edits, Priority, in_words};
-use super::values::{elements, short, sides};
+use super::values::{short, sides};
 use super::{comparison, statements, traffic};
 use crate::nouns;
 
@@ -50,7 +51,8 @@ pub(super) fn edits(changed: Changed<'_>, changes: &Changes<'_>) -> Edits {
 }
 
 fn of_attribute(name: &str, parts: &[Attribute<Value<'_>>], changed: Changed<'_>, changes: &Changes<'_>) -> Edits {
-    let describing = changed.rule().into_iter().flat_map(|rule| &rule.described_by);
+    // The containers have much more than the images that describe a task.
+    let describing = changed.rule().into_iter().flat_map(|rule| &rule.described_by).filter(|path| top(path) != CONTAINERS);
     let priority = match name {
         "tags" | "tags_all" => Priority::Minor,
         _ if describing.chain(&changed.planned.details.replaced_by).any(|path| top(path) == name) => Priority::Main,
@@ -165,9 +167,7 @@ pub(super) fn description(changed: Changed<'_>, changes: &Changes<'_>) -> Option
         {
             return Some(list.parse_traffic(&resource)?.to_string());
         }
-        let found = path
-            .split('.')
-            .fold(vec![&resource], |all, key| all.into_iter().flat_map(|one| elements(one.get(key))).collect());
+        let found = values_at(&resource, &Vec::from_iter(path.split('.').map(str::to_owned)));
         let all: Vec<String> = found.iter().map(|value| short(value, directory)).collect::<Option<_>>()?;
         let value = Some(list_some(all, MAX_DESCRIBING_VALUES)).filter(|text| !text.is_empty())?;
         Some(if path.ends_with("port") { format!("port {value}") } else { value })

@@ -1,4 +1,4 @@
-//! The line about existing objects: "Task definition `admin`: `ANALYTICS` true → false."
+//! The lines about existing objects: "Task definition `admin`: `ANALYTICS` true → false."
 
 use plangate_base::display::{capital, count};
 use plangate_base::hashing::{HashMap, HashSet};
@@ -10,9 +10,9 @@ use super::lists::{Item, List};
 use super::traffic;
 use crate::group::split;
 
-/// How many kinds of change have a sentence of their own, and the room for all of them.
-const MAX_SENTENCES: usize = 3;
+/// The room of one line, and that which several share.
 const MAX_CHARS: usize = 320;
+const MAX_SHARED_CHARS: usize = 720;
 const MAX_EDITS: usize = 4;
 const MAX_NAMED_NOUNS: usize = 3;
 /// A few of more different values would look like examples of the others.
@@ -44,7 +44,12 @@ impl<'c> Updates<'c> {
         }
     }
 
-    pub(super) fn into_sentences(mut self, changes: &Changes<'_>) -> Vec<String> {
+    pub(super) const fn is_empty(&self) -> bool {
+        self.objects.is_empty()
+    }
+
+    /// Returns a line for each of the first `max` kinds of change, and one that names or counts the other objects.
+    pub(super) fn into_lines(mut self, max: usize, changes: &Changes<'_>) -> Vec<String> {
         for (_, edits) in self.objects.iter_mut().filter(|(item, _)| item.resources > 1) {
             traffic::fold_moves(edits);
         }
@@ -58,25 +63,17 @@ impl<'c> Updates<'c> {
         });
 
         let kinds = self.kinds_of_change();
+        let room = (MAX_SHARED_CHARS / kinds.len().clamp(1, max)).min(MAX_CHARS);
         let (mut sentences, mut others) = (Vec::<String>::new(), Vec::new());
-        for (position, (items, edits)) in kinds.iter().enumerate() {
-            if edits.is_empty() || position >= MAX_SENTENCES {
+        for (items, edits) in &kinds {
+            if edits.is_empty() || sentences.len() >= max {
                 others.extend(items.iter().copied().cloned());
                 continue;
             }
-            let used: usize = sentences.iter().map(|one| one.chars().count()).sum();
-            let kept = if position + 1 < kinds.len().min(MAX_SENTENCES) { MAX_CHARS / 4 } else { 0 };
             let subject = capital(&subject(items, changes));
             let sentence = |max| format!("{subject}: {}.", in_words(edits, max));
-            let fits = |sentence: &String, kept| used + sentence.chars().count() + kept <= MAX_CHARS;
-
-            let sentence =
-                (2..=MAX_EDITS).rev().map(sentence).find(|one| fits(one, kept)).unwrap_or_else(|| sentence(1));
-            if used == 0 || fits(&sentence, 0) {
-                sentences.push(sentence);
-            } else {
-                others.extend(items.iter().copied().cloned());
-            }
+            let fitting = (2..=MAX_EDITS).rev().map(sentence).find(|one| one.chars().count() <= room);
+            sentences.push(fitting.unwrap_or_else(|| sentence(1)));
         }
 
         if !others.is_empty() {
