@@ -24,6 +24,7 @@ mod coverage;
 mod decision;
 mod default_region;
 mod fact;
+mod filled_in;
 mod findings;
 mod fold;
 mod group;

@@ -18,6 +18,7 @@ use plangate_policy_checks::revisions::reads_as_revision;
 use plangate_redacted_plan::{Attribute, Origin, Proof, RedactedPlanView, ResourceChange, Shown};
 
 use crate::compare::{UNKNOWN, borrow, is_below};
+use crate::filled_in::without_defaults;
 use crate::fold::Found;
 use crate::heading::{action, because, origin};
 use crate::model::{Content, Effect, Folded, Line, Loss, Mark, Member};
@@ -83,7 +84,7 @@ fn with_values(resource: &ResourceChange<'_, Value<'_>>, found: &Found<'_>) -> R
         }
         return one;
     }
-    let mut one = read(resource, &replacement::without_unset_texts(&resource.attributes, causes), by_element);
+    let mut one = read(resource, &replacement::without_unset_texts(&without_defaults(resource), causes), by_element);
     one.lines = replacement::cause_first(&one.lines, causes);
     let old_id = old_id(&one);
     one.heading.folded = fold::take_side_effects(resource, found, &mut one.lines);

@@ -91,8 +91,18 @@ impl Outline {
             return None;
         }
 
-        let old_secrets = old.secrets();
-        let new_secrets = new.secrets();
+        // The state has `&` where `jsonencode` writes `\u0026`. If only that differs, the sides must still not be equal.
+        let mut sides = Self::masked(&old, &new, Spelling::Ignored);
+        if matches!(&sides, [old, new] if old == new) && before != after {
+            sides = Self::masked(&old, &new, Spelling::Compared);
+        }
+        let [old_text, new_text] = sides;
+        Some(Self { before: before.map(|_| old_text), after: after.map(|_| new_text) })
+    }
+
+    fn masked(old: &SplitText<'_>, new: &SplitText<'_>, spelling: Spelling) -> [Value<'static>; 2] {
+        let old_secrets = old.secrets(spelling);
+        let new_secrets = new.secrets(spelling);
         let places: BTreeMap<&String, usize> =
             old_secrets.iter().enumerate().rev().map(|(at, one)| (one, at)).collect();
 
@@ -105,9 +115,7 @@ impl Outline {
             None if !old.pieces.is_empty() => CHANGED.to_owned(),
             _ => HIDDEN.to_owned(),
         };
-        let old_text = old.redact(mask);
-        let new_text = new.redact(mask);
-        Some(Self { before: before.map(|_| old_text), after: after.map(|_| new_text) })
+        [old.redact(spelling, mask), new.redact(spelling, mask)]
     }
 
     /// The outline of a container. `None` if nothing in it can be read: then its keys stay redacted too.
@@ -218,11 +226,21 @@ pub(crate) fn find_predecessors(old: &BTreeSet<&str>, new: &BTreeSet<&str>, secr
         }
     }
 
-    let unquoted = |text: &str| {
-        let mut reader = Reader::of(text);
-        reader.string().ok().filter(|_| reader.end().is_ok()).map_or_else(|| text.to_owned(), Into::into)
-    };
-    found.into_iter().map(unquoted).collect()
+    found.into_iter().map(|text| unquoted(text).unwrap_or_else(|| text.to_owned())).collect()
+}
+
+/// The content of a text that is one JSON string.
+fn unquoted(text: &str) -> Option<String> {
+    let mut reader = Reader::of(text);
+    let content = reader.string().ok()?;
+    reader.end().ok().map(|()| content.into())
+}
+
+/// Whether the escapes of a JSON string make it another secret.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Spelling {
+    Ignored,
+    Compared,
 }
 
 /// One side of a changed text. An unset one has no pieces.
@@ -273,9 +291,9 @@ impl<'t> SplitText<'t> {
     }
 
     /// Returns the redacted texts, in order.
-    fn secrets(&self) -> Vec<String> {
+    fn secrets(&self, spelling: Spelling) -> Vec<String> {
         let mut secrets = Vec::new();
-        self.redact(|secret| {
+        self.redact(spelling, |secret| {
             secrets.push(secret);
             String::new()
         });
@@ -283,13 +301,17 @@ impl<'t> SplitText<'t> {
     }
 
     /// The text with one mask for each row of redacted pieces, so that the length of a secret does not show.
-    fn redact(&self, mut to_mask: impl FnMut(String) -> String) -> Value<'static> {
+    fn redact(&self, spelling: Spelling, mut to_mask: impl FnMut(String) -> String) -> Value<'static> {
         let mut out = String::new();
         for row in self.pieces.chunk_by(|one, next| one.is_redacted == next.is_redacted) {
             let text: String = row.iter().map(|piece| piece.text).collect();
             match row.first().filter(|piece| piece.is_redacted) {
                 None => out.push_str(&text),
                 Some(Piece { label, .. }) if self.is_json => {
+                    let text = match unquoted(&text) {
+                        Some(content) if spelling == Spelling::Ignored => format!("{content:?}"),
+                        _ => text,
+                    };
                     out.extend(["\"", &to_mask(format!("{label:?}{text}")), "\""]);
                 }
                 Some(_) => {

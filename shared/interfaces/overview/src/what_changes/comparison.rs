@@ -97,7 +97,6 @@ impl Finder<'_> {
                 self.edits.push((Priority::Minor, Edit::Other(format!("{} may change", place.label()))));
             }
             _ if before == after || (before.is_empty() && after.is_empty()) => {}
-            (_, Value::Null) if is_filled_in(place, before) => {}
             (Value::Object(_), Value::Object(_) | Value::Null) | (Value::Null, Value::Object(_)) => {
                 self.compare_objects(place, before, after)
             }
@@ -217,15 +216,6 @@ impl Finder<'_> {
             return None;
         }
         short(value, self.directory)
-    }
-}
-
-/// ECS writes these defaults into the state, so each new revision of a task definition seems to remove them.
-fn is_filled_in(place: Place<'_>, value: &Value<'_>) -> bool {
-    match place.keys {
-        [None, Some("essential")] => *value == Value::Bool(true),
-        [Some("portMappings"), Some("protocol")] => value.text() == Some("tcp"),
-        _ => false,
     }
 }
 

@@ -12,6 +12,7 @@ use super::changes::{Changed, Changes, Verb, is_document};
 use super::edit::{Edit, Edits, Priority, in_words};
 use super::values::{short, sides};
 use super::{comparison, statements, traffic};
+use crate::filled_in::{CONTAINERS, without_defaults};
 use crate::nouns;
 
 const MAX_DESCRIBING_EDITS: usize = 4;
@@ -30,7 +31,7 @@ pub(super) fn edits(changed: Changed<'_>, changes: &Changes<'_>) -> Edits {
         .iter()
         .any(|one| one.path.starts_with("tags_all") && matches!(one.after, Some(Shown::Known(_))));
 
-    for parts in shown.attributes.chunk_by(|one, next| one.name() == next.name()) {
+    for parts in without_defaults(shown).chunk_by(|one, next| one.name() == next.name()) {
         let name = parts.first().map_or("", Attribute::name);
         if parts.iter().all(Attribute::keeps_value)
             || (name == "tags" && has_all_tags)

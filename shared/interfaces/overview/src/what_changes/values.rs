@@ -5,7 +5,7 @@ use plangate_plan::path;
 use plangate_plan::value::Value;
 use plangate_policy_checks::index::Directory;
 use plangate_redacted_plan::{Attribute, Shown};
-use plangate_secrets::change::outline::has_mask;
+use plangate_secrets::change::outline::{HIDDEN, has_mask};
 use plangate_secrets::free_text::has_omission;
 
 use crate::nouns;
@@ -14,10 +14,13 @@ const MAX_VALUE_CHARS: usize = 72;
 const MAX_ARN_CHARS: usize = 48;
 
 /// An object with these attributes before the change, and one with them after it. A redacted value has its outline, or is empty
-/// if the plan does not say whether it changes.
+/// if the plan does not say whether it changes. Another mark is no change.
 pub(super) fn sides<'d>(parts: &[Attribute<Value<'d>>]) -> [Option<Value<'d>>; 2] {
     [false, true].map(|is_after| {
         let value = |part: &Attribute<Value<'d>>| {
+            if part.outline.as_ref().is_some_and(|outline| outline.change_of_mark().is_some()) {
+                return Some(Value::Redacted(HIDDEN.into()));
+            }
             let outline =
                 part.outline.as_ref().and_then(|one| if is_after { &one.after } else { &one.before }.as_ref());
             Some(match if is_after { part.after.as_ref()? } else { part.before.as_ref()? } {
