@@ -1,5 +1,6 @@
 //! Compares values: objects by field, lists by element, JSON and YAML texts by their values, and other texts by line.
 
+mod filler;
 mod pairing;
 mod parts;
 mod sequence;
@@ -19,6 +20,7 @@ use plangate_secrets::decode_user_data;
 
 use crate::model::{Content, Line, Mark, Row};
 
+pub(super) use filler::{Filler, is_filler};
 use pairing::{Pair, content, says_something};
 pub(super) use pairing::{keeps_positions, name, pairs};
 pub(super) use parts::joined;
@@ -122,13 +124,18 @@ pub(super) fn output(output: &OutputChange<'_, Value<'_>>) -> Option<Line> {
 }
 
 /// Adds the lines of one attribute. An unchanged attribute has none.
-pub(super) fn attribute(path: &str, before: Side<'_>, after: Side<'_>, lines: &mut Vec<Line>) {
+pub(super) fn attribute(path: &str, before: Side<'_>, after: Side<'_>, filler: Filler, lines: &mut Vec<Line>) {
     let line = match (before, after) {
-        (None | Some(Shown::Known(Value::Null)), Some(Shown::Known(value))) => {
-            return whole(path, value, Mark::Add, lines);
+        (Some(Shown::Known(before)), Some(Shown::Known(after)))
+            if filler == Filler::Omitted && is_filler(path, before) && is_filler(path, after) =>
+        {
+            return;
         }
-        (Some(Shown::Known(value)), None) => return whole(path, value, Mark::Remove, lines),
-        (Some(Shown::Known(before)), Some(Shown::Known(after))) => return change(path, before, after, lines),
+        (None | Some(Shown::Known(Value::Null)), Some(Shown::Known(value))) => {
+            return whole(path, &filler.shown(value, false), Mark::Add, lines);
+        }
+        (Some(Shown::Known(value)), None) => return whole(path, &filler.shown(value, false), Mark::Remove, lines),
+        (Some(Shown::Known(before)), Some(Shown::Known(after))) => return change(path, before, after, filler, lines),
         (None, None) => return,
         // The projection does not contain whether a sensitive value changes. So it always has a line, without a mark.
         (Some(Shown::Sensitive), Some(Shown::Sensitive)) => Line::value(Mark::None, path, MAY_CHANGE),
@@ -184,7 +191,7 @@ fn as_json(mut rows: Vec<String>) -> Vec<String> {
 }
 
 /// Adds the lines of a changed value.
-pub(super) fn change(path: &str, before: &Value<'_>, after: &Value<'_>, lines: &mut Vec<Line>) {
+pub(super) fn change(path: &str, before: &Value<'_>, after: &Value<'_>, filler: Filler, lines: &mut Vec<Line>) {
     if before == after && !after.has_unseen() {
         return;
     }
@@ -199,12 +206,12 @@ pub(super) fn change(path: &str, before: &Value<'_>, after: &Value<'_>, lines: &
             for key in keys {
                 let known = |value| Some(Shown::Known(value));
                 let (old, new) = (before.field(key).and_then(known), after.field(key).and_then(known));
-                attribute(&below(path, PathStep::Key(key)), old, new, lines);
+                attribute(&below(path, PathStep::Key(key)), old, new, filler, lines);
             }
         }
-        (Value::Array(old), Value::Array(new)) => list(path, old, new, lines),
+        (Value::Array(old), Value::Array(new)) => list(path, old, new, filler, lines),
         (Value::String(old), Value::String(new)) => text(path, old, new, lines),
-        (value, Value::Null) => whole(path, value, Mark::Remove, lines),
+        (value, Value::Null) => whole(path, &filler.shown(value, false), Mark::Remove, lines),
         _ => lines.push(Line::new(Mark::Change, path, Content::Change(inline(before), inline(after)))),
     }
 }
@@ -216,29 +223,29 @@ fn below(path: &str, step: PathStep<'_>) -> String {
 }
 
 /// Adds the lines of a changed list: first of its former elements, then of the new ones.
-fn list(path: &str, old: &[Value<'_>], new: &[Value<'_>], lines: &mut Vec<Line>) {
+fn list(path: &str, old: &[Value<'_>], new: &[Value<'_>], filler: Filler, lines: &mut Vec<Line>) {
     let at = |position| below(path, PathStep::Position(position));
     let pairs: BTreeMap<usize, Pair> = pairs(old, new).into_iter().map(|pair| (pair.from, pair)).collect();
     let count = lines.len();
     for (from, before) in old.iter().enumerate() {
         let Some((pair, after)) = pairs.get(&from).and_then(|pair| Some((pair, new.get(pair.to)?))) else {
-            lines.push(Line::new(Mark::Remove, &at(from), on_one_side(before, Mark::Remove)));
+            lines.push(Line::new(Mark::Remove, &at(from), on_one_side(&filler.shown(before, true), Mark::Remove)));
             continue;
         };
         if after.has_unseen() || (before != after && content(before) != content(after)) {
-            element(&at(pair.to), before, after, pair.moved, lines);
+            element(&at(pair.to), before, after, pair.moved, filler, lines);
         } else if pair.moved {
-            let line = Line::value(Mark::Change, &at(pair.to), inline(after));
+            let line = Line::value(Mark::Change, &at(pair.to), inline(&filler.shown(after, true)));
             lines.push(Line { remark: Some(ONLY_MOVES.to_owned()), ..line });
         }
     }
     let paired: BTreeSet<usize> = pairs.values().map(|pair| pair.to).collect();
     for (to, after) in new.iter().enumerate().filter(|(to, _)| !paired.contains(to)) {
-        lines.push(Line::new(Mark::Add, &at(to), on_one_side(after, Mark::Add)));
+        lines.push(Line::new(Mark::Add, &at(to), on_one_side(&filler.shown(after, true), Mark::Add)));
     }
     if lines.len() == count {
-        // The difference between `""` and null is all that changes, so it is no side effect.
-        old.iter().zip(new).enumerate().for_each(|(to, (before, after))| change(&at(to), before, after, lines));
+        // The difference between `""` and null is all that changes.
+        old.iter().zip(new).enumerate().for_each(|(to, (before, after))| change(&at(to), before, after, filler, lines));
     }
 }
 
@@ -252,14 +259,14 @@ fn unchanged_fields<'v, 'd>(
 }
 
 /// Adds the lines of a changed element, after what tells people which element it is.
-fn element(path: &str, before: &Value<'_>, after: &Value<'_>, moved: bool, lines: &mut Vec<Line>) {
+fn element(path: &str, before: &Value<'_>, after: &Value<'_>, moved: bool, filler: Filler, lines: &mut Vec<Line>) {
     if let Some((key, value)) = name(before).filter(|(key, value)| after.field(key) == Some(value)) {
         let line = Line::value(Mark::None, &below(path, PathStep::Key(key)), inline(value));
         lines.push(Line { remark: moved.then(|| "at another position".to_owned()), ..line });
     } else {
         let unchanged: Box<[_]> = unchanged_fields(before, after).cloned().collect();
         if !unchanged.is_empty() {
-            let line = Line::value(Mark::None, path, inline(&Value::Object(unchanged)));
+            let line = Line::value(Mark::None, path, inline(&filler.shown(&Value::Object(unchanged), true)));
             lines.push(Line {
                 remark: Some(if moved { "unchanged, at another position" } else { "unchanged" }.to_owned()),
                 ..line
@@ -268,7 +275,7 @@ fn element(path: &str, before: &Value<'_>, after: &Value<'_>, moved: bool, lines
             lines.push(Line::value(Mark::None, path, "(at another position)"));
         }
     }
-    change(path, before, after, lines);
+    change(path, before, after, filler, lines);
 }
 
 /// Adds the lines of a changed text.
@@ -290,7 +297,7 @@ fn text(path: &str, before: &str, after: &str, lines: &mut Vec<Line>) {
     }
     if let (Some(old), Some(new)) = (Value::of_document(before), Value::of_document(after)) {
         let count = lines.len();
-        change(path, &old, &new, lines);
+        change(path, &old, &new, Filler::Shown, lines);
         if lines.len() == count {
             lines.push(Line::value(Mark::Change, path, "(the same JSON, written differently)"));
         }
@@ -298,7 +305,7 @@ fn text(path: &str, before: &str, after: &str, lines: &mut Vec<Line>) {
     }
     if let Some((old, new)) = yaml::parse_both(path, before, after) {
         let count = lines.len();
-        change(path, &old, &new, lines);
+        change(path, &old, &new, Filler::Shown, lines);
         // Otherwise the values lack a difference, which the text has to show.
         if lines.len() > count && yaml::comments(before).eq(yaml::comments(after)) {
             return;

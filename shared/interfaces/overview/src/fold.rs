@@ -1,4 +1,4 @@
-//! Folds the lines of a created, replaced or destroyed resource that have no value to read into one line that names them.
+//! Folds the lines of a created, replaced or destroyed resource that have no value to read into one line that names them, and drops the empty ones.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,7 +9,7 @@ use plangate_plan::value::Value;
 use plangate_policy_checks::is_about_access;
 use plangate_redacted_plan::{ResourceChange, Shown};
 
-use crate::compare::UNKNOWN;
+use crate::compare::{UNKNOWN, is_filler};
 use crate::model::{Content, Folded, Line, Mark};
 
 /// The attributes that findings are about, by the address of their resource.
@@ -28,45 +28,46 @@ impl<'f> Found<'f> {
     }
 }
 
-/// Why a line is folded.
-enum Fold {
-    Empty,
-    Unknown,
+/// Drops the attributes that a new or destroyed object does not set, and returns their number.
+pub(super) fn drop_filler(kept: &BTreeSet<String>, lines: &mut Vec<Line>) -> usize {
+    let count = lines.len();
+    lines.retain(|line| {
+        // An element of a list and a key of a map are there on purpose.
+        let is_in_block = line.path.rsplit_once('.').is_none_or(|(parent, _)| parent.ends_with(']'));
+        let is_object = matches!(&line.content, Content::Value(value) if value == "{}");
+        let is_unset = line.is_empty() && (!is_object || is_filler(&line.path, &Value::Object(Box::default())));
+        is_kept(line, kept) || !(is_unset && is_in_block && !line.path.ends_with(']'))
+    });
+    count - lines.len()
 }
 
-/// Takes the lines out of `lines` that are folded.
-pub(super) fn take(resource: &ResourceChange<'_, Value<'_>>, found: &Found<'_>, lines: &mut Vec<Line>) -> Folded {
-    let kept = kept_attributes(resource, found);
+/// Takes the results of the provider out of `lines`.
+pub(super) fn take(resource: &ResourceChange<'_, Value<'_>>, kept: &BTreeSet<String>, lines: &mut Vec<Line>) -> Folded {
     // The configuration sets these, so they are no results of the provider.
     let configured = resource.attributes.iter().filter(|one| one.origin.is_some());
     let configured: BTreeSet<String> = configured.map(|one| inert(&one.path)).collect();
-    let mut folded = Folded::default();
-    for line in std::mem::take(lines) {
-        match fold(&line, &resource.kind, &kept) {
-            Some(Fold::Empty) => folded.empty.push(line.path),
-            Some(Fold::Unknown) if !configured.contains(&line.path) => folded.unknown.push(line.path),
-            Some(Fold::Unknown) | None => lines.push(line),
-        }
-    }
-    folded
+    let results = lines.extract_if(.., |line| {
+        matches!(&line.content, Content::Value(value) if value == UNKNOWN)
+            && !is_kept(line, kept)
+            && !configured.contains(&line.path)
+            && !is_about_access(&resource.kind, &line.path)
+    });
+    Folded { unknown: results.map(|line| line.path).collect(), ..Folded::default() }
 }
 
 /// Takes the lines out of a replacement that only follow from making a new object. What causes it, and what the configuration
 /// changes, stays.
 pub(super) fn take_side_effects(
     resource: &ResourceChange<'_, Value<'_>>,
-    found: &Found<'_>,
+    mut kept: BTreeSet<String>,
     lines: &mut Vec<Line>,
 ) -> Folded {
-    let mut kept = kept_attributes(resource, found);
-    kept.extend(resource.details.replaced_by.iter().map(|cause| inert(top(cause))));
     let configured = resource.attributes.iter().filter(|one| one.origin.is_some());
     kept.extend(configured.map(|one| inert(top(&one.path))));
 
     let mut folded = Folded::default();
     for line in std::mem::take(lines) {
-        let is_kept =
-            kept.contains(top(&line.path)) || kept.contains("") || is_about_access(&resource.kind, &line.path);
+        let is_kept = is_kept(&line, &kept) || is_about_access(&resource.kind, &line.path);
         // A provider stores these for what is not set. A key that a map loses is a change.
         let is_unset = |old: &str| {
             line.mark == Mark::Remove
@@ -83,38 +84,31 @@ pub(super) fn take_side_effects(
     folded
 }
 
-/// Whether a line is folded. `false` and `0` are values, and so is the text `"[]"`, which has quotes.
-fn fold(line: &Line, kind: &str, kept: &BTreeSet<String>) -> Option<Fold> {
-    // The empty path is the whole resource.
-    if kept.contains(top(&line.path)) || kept.contains("") {
-        return None;
-    }
-    match &line.content {
-        _ if line.is_empty() => Some(Fold::Empty),
-        Content::Value(value) if value == UNKNOWN && !is_about_access(kind, &line.path) => Some(Fold::Unknown),
-        _ => None,
-    }
+/// The empty path is the whole resource.
+fn is_kept(line: &Line, kept: &BTreeSet<String>) -> bool {
+    kept.contains(top(&line.path)) || kept.contains("")
 }
 
-/// The attributes that keep all of their lines: those with a finding, and hidden ones, of which an outline can show empty parts.
-fn kept_attributes(resource: &ResourceChange<'_, Value<'_>>, found: &Found<'_>) -> BTreeSet<String> {
+/// The attributes that keep all of their lines: those with a finding, the causes of a replacement, and hidden ones, of which an
+/// outline can show empty parts.
+pub(super) fn kept_attributes(resource: &ResourceChange<'_, Value<'_>>, found: &Found<'_>) -> BTreeSet<String> {
     let attributes = resource.attributes.iter();
     let hidden = attributes.filter(|one| one.before == Some(Shown::Sensitive) || one.after == Some(Shown::Sensitive));
     let with_finding = found.0.get(resource.address.as_ref()).into_iter().flatten().map(String::as_str);
-    hidden.map(|one| top(&one.path)).chain(with_finding).map(inert).collect()
+    let causes = resource.details.replaced_by.iter().map(|cause| top(cause));
+    hidden.map(|one| top(&one.path)).chain(with_finding).chain(causes).map(inert).collect()
 }
 
 impl Folded {
     /// The number of paths.
     pub(super) const fn count(&self) -> usize {
-        self.empty.len() + self.unset.len() + self.unknown.len()
+        self.unset.len() + self.unknown.len()
     }
 
-    /// The line that names them: `empty: replica, tags; known after apply: arn, id`.
+    /// The line that names them: `known after apply: arn, id`.
     pub fn text(&self) -> Option<String> {
         let mut parts = Vec::new();
         for (label, paths) in [
-            ("empty", &self.empty),
             ("not set (was false, 0 or empty)", &self.unset),
             ("known after apply", &self.unknown),
         ] {

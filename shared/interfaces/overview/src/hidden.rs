@@ -3,7 +3,7 @@
 use plangate_plan::value::Value;
 use plangate_redacted_plan::{Outline, Shown};
 
-use crate::compare;
+use crate::compare::{self, Filler};
 use crate::model::{Line, Mark};
 
 /// What stands above the readable parts of a value.
@@ -22,7 +22,7 @@ pub(super) fn attribute(path: &str, outline: &Outline, lines: &mut Vec<Line>) {
     if outline.is_partly_readable() {
         // No value of a plan can print this line, because texts have quotes. Only below it is a mask real.
         lines.push(Line::value(mark, path, PARTLY));
-        compare::attribute(path, before.map(Shown::Known), after.map(Shown::Known), lines);
+        compare::attribute(path, before.map(Shown::Known), after.map(Shown::Known), Filler::Shown, lines);
     } else {
         lines.push(Line::value(mark, path, text));
     }

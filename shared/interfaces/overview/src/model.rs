@@ -170,8 +170,6 @@ pub struct Group {
 /// The paths of a created, replaced or destroyed resource that have no line of their own.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
 pub struct Folded {
-    /// Those with `""`, `[]` or `{}`.
-    pub empty: Vec<String>,
     /// Those of a replacement that had `false`, `0` or an empty value, and that the new object does not set.
     pub unset: Vec<String>,
     /// Those that are known after the apply.

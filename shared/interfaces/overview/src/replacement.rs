@@ -2,55 +2,9 @@
 
 use plangate_base::display::inert;
 use plangate_plan::path::top;
-use plangate_plan::value::Value;
-use plangate_redacted_plan::{Attribute, Shown};
 
 use crate::compare::{MAY_CHANGE, ONLY_MOVES, is_below};
 use crate::model::{Content, Line, Mark};
-
-/// The attributes without the differences between null and `""`. A provider stores `""` for a text that is not set, and plans null for
-/// it in the new object. In a cause of the replacement, that difference can be all there is to see.
-pub(super) fn without_unset_texts<'d>(
-    attributes: &[Attribute<Value<'d>>],
-    causes: &[String],
-) -> Vec<Attribute<Value<'d>>> {
-    let mut attributes = attributes.to_vec();
-    for attribute in &mut attributes {
-        if causes.iter().any(|cause| top(cause) == top(&attribute.path)) {
-            continue;
-        }
-        if let (Some(Shown::Known(before)), Some(Shown::Known(after))) = (&mut attribute.before, &mut attribute.after) {
-            equate_unset_texts(before, after);
-        }
-    }
-    attributes
-}
-
-fn equate_unset_texts<'d>(before: &mut Value<'d>, after: &mut Value<'d>) {
-    let is_unset = |value: &Value<'_>| *value == Value::Null || value.text() == Some("");
-    if is_unset(before) && is_unset(after) {
-        *before = Value::Null;
-        *after = Value::Null;
-        return;
-    }
-    match (before, after) {
-        // Blocks have the same fields on both sides. A key that a map gains or loses is a change.
-        (Value::Object(old), Value::Object(new)) => {
-            for ((old_key, old), (new_key, new)) in old.iter_mut().zip(new.iter_mut()) {
-                if old_key == new_key {
-                    equate_unset_texts(old, new);
-                }
-            }
-        }
-        // In longer lists, the elements at one position need not be the same block.
-        (Value::Array(old), Value::Array(new)) => {
-            if let ([old], [new]) = (&mut **old, &mut **new) {
-                equate_unset_texts(old, new);
-            }
-        }
-        _ => {}
-    }
-}
 
 fn is_cause(line: &Line, causes: &[String]) -> bool {
     let may_differ = line.mark != Mark::None || matches!(&line.content, Content::Value(text) if text == MAY_CHANGE);

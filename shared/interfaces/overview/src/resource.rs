@@ -17,7 +17,7 @@ use plangate_policy_checks::policy_preview::PolicyPreview;
 use plangate_policy_checks::revisions::reads_as_revision;
 use plangate_redacted_plan::{Attribute, Origin, Proof, RedactedPlanView, ResourceChange, Shown};
 
-use crate::compare::{UNKNOWN, borrow, is_below};
+use crate::compare::{Filler, UNKNOWN, borrow, is_below};
 use crate::filled_in::without_defaults;
 use crate::fold::Found;
 use crate::heading::{action, because, origin};
@@ -48,9 +48,6 @@ pub(super) struct Resource {
     pub(super) unchanged: usize,
 }
 
-/// Adds the lines of attributes, and returns how many of them have none.
-type Comparison = fn(&[Attribute<Value<'_>>], &mut Vec<Line>) -> usize;
-
 /// The resources that a plan changes. What a finding is about has a line of its own.
 pub(super) fn all_planned(plan: &RedactedPlanView<'_>, findings: &[FindingRecord]) -> Vec<Resource> {
     some_planned(plan, findings, |_| true)
@@ -76,18 +73,23 @@ fn planned(resource: &ResourceChange<'_, Value<'_>>, loss: Option<&Loss>, found:
 
 fn with_values(resource: &ResourceChange<'_, Value<'_>>, found: &Found<'_>) -> Resource {
     let causes = &resource.details.replaced_by;
+    let kept = fold::kept_attributes(resource, found);
+    let mut one = read(resource, &without_defaults(resource), |attributes, lines| {
+        let unchanged = by_element(attributes, |name| kept.contains(&inert(name)), lines);
+        // An update must show what it is for, even if that is only another form of nothing.
+        if lines.is_empty() { by_element(attributes, |_| true, lines) } else { unchanged }
+    });
     if !matches!(resource.actions, Actions::DeleteThenCreate | Actions::CreateThenDelete) {
-        let mut one = read(resource, &resource.attributes, by_element);
         replacement::mark_causes(&mut one.lines, causes);
         if matches!(one.heading.effect, Effect::Create | Effect::Destroy) {
-            one.heading.folded = fold::take(resource, found, &mut one.lines);
+            one.unchanged += fold::drop_filler(&kept, &mut one.lines);
+            one.heading.folded = fold::take(resource, &kept, &mut one.lines);
         }
         return one;
     }
-    let mut one = read(resource, &replacement::without_unset_texts(&without_defaults(resource), causes), by_element);
     one.lines = replacement::cause_first(&one.lines, causes);
     let old_id = old_id(&one);
-    one.heading.folded = fold::take_side_effects(resource, found, &mut one.lines);
+    one.heading.folded = fold::take_side_effects(resource, kept, &mut one.lines);
     if reads_as_revision(resource) {
         one.heading = as_revision(one.heading, resource);
     } else {
@@ -106,7 +108,9 @@ fn old_id(resource: &Resource) -> Option<Line> {
 
 /// A resource that was changed outside. The projection has only its changed parts, which make no whole elements.
 pub(super) fn drifted(resource: &ResourceChange<'_, Value<'_>>) -> Resource {
-    let mut drifted = read(resource, &resource.with_placeholders().attributes, by_path);
+    let mut drifted = read(resource, &resource.with_placeholders().attributes, |attributes, lines| {
+        by_path(attributes, Filler::Shown, lines)
+    });
     if resource.actions == Actions::Delete && plan_needs().may_hide_denial(&resource.kind) {
         drifted.heading.reason = Some("not found: it was deleted, or plans are not allowed to read it".to_owned());
     }
@@ -126,10 +130,11 @@ fn as_revision(heading: Heading, resource: &ResourceChange<'_, Value<'_>>) -> He
     }
 }
 
+/// `comparison` adds the lines of attributes, and returns how many of them have none.
 fn read(
     resource: &ResourceChange<'_, Value<'_>>,
     attributes: &[Attribute<Value<'_>>],
-    comparison: Comparison,
+    comparison: impl Fn(&[Attribute<Value<'_>>], &mut Vec<Line>) -> usize,
 ) -> Resource {
     let details = &resource.details;
     let (effect, mark, mut phrase) = action(&resource.actions);
@@ -226,25 +231,34 @@ fn mark_expected(attributes: &[Attribute<Value<'_>>], lines: &mut Vec<Line>) {
     }
 }
 
-/// Compares the parts of a split attribute as one value if its elements move, and everything else path by path.
-fn by_element(attributes: &[Attribute<Value<'_>>], lines: &mut Vec<Line>) -> usize {
+/// Leaves filler out, unless an attribute that `needs_line` has nothing else.
+fn by_element(attributes: &[Attribute<Value<'_>>], needs_line: impl Fn(&str) -> bool, lines: &mut Vec<Line>) -> usize {
     let mut unchanged = 0;
     for parts in attributes.chunk_by(|one, next| top(&one.path) == top(&next.path)) {
-        // An outline belongs to its path, and a joined value would lose what can be read of it.
-        let has_text =
-            parts.iter().filter_map(|part| part.outline.as_ref()).any(|outline| outline.is_partly_readable());
-        let has_both_sides =
-            parts.iter().any(|one| one.before.is_some()) && parts.iter().any(|one| one.after.is_some());
-        let whole = if parts.len() > 1 && has_both_sides && !has_text { compare::joined(parts) } else { None };
-        match whole.filter(|(before, after)| !compare::keeps_positions(before, after)) {
-            Some((before, after)) => compare::change("", &before, &after, lines),
-            None => unchanged += by_path(parts, lines),
-        }
+        let count = lines.len();
+        let without_line = of_attribute(parts, Filler::Omitted, lines);
+        let lacks_line = lines.len() == count && parts.iter().any(|one| !one.stays() && needs_line(one.name()));
+        unchanged += if lacks_line { of_attribute(parts, Filler::Shown, lines) } else { without_line };
     }
     unchanged
 }
 
-fn by_path(attributes: &[Attribute<Value<'_>>], lines: &mut Vec<Line>) -> usize {
+/// Compares the parts of a split attribute as one value if its elements move, and everything else path by path.
+fn of_attribute(parts: &[Attribute<Value<'_>>], filler: Filler, lines: &mut Vec<Line>) -> usize {
+    // An outline belongs to its path, and a joined value would lose what can be read of it.
+    let has_text = parts.iter().filter_map(|part| part.outline.as_ref()).any(|outline| outline.is_partly_readable());
+    let has_both_sides = parts.iter().any(|one| one.before.is_some()) && parts.iter().any(|one| one.after.is_some());
+    let whole = if parts.len() > 1 && has_both_sides && !has_text { compare::joined(parts) } else { None };
+    match whole.filter(|(before, after)| !compare::keeps_positions(before, after)) {
+        Some((before, after)) => {
+            compare::change("", &before, &after, filler, lines);
+            0
+        }
+        None => by_path(parts, filler, lines),
+    }
+}
+
+fn by_path(attributes: &[Attribute<Value<'_>>], filler: Filler, lines: &mut Vec<Line>) -> usize {
     let mut unchanged = 0;
     let mut attributes = attributes.iter().peekable();
     while let Some(attribute) = attributes.next() {
@@ -266,7 +280,7 @@ fn by_path(attributes: &[Attribute<Value<'_>>], lines: &mut Vec<Line>) -> usize 
         if lines.len() == count {
             match &attribute.outline {
                 Some(outline) => hidden::attribute(path, outline, lines),
-                None => compare::attribute(path, before, after, lines),
+                None => compare::attribute(path, before, after, filler, lines),
             }
         }
         unchanged += usize::from(lines.len() == count);

@@ -87,7 +87,7 @@ fn hostile() -> Overview {
         phrase: text(),
         reason: Some(text()),
         causes: vec![text()],
-        folded: plangate_overview::Folded { empty: vec![text()], unset: vec![text()], unknown: vec![text()] },
+        folded: plangate_overview::Folded { unset: vec![text()], unknown: vec![text()] },
         members: vec![member.clone(); members],
         lines: lines.clone(),
         unchanged: 1,
