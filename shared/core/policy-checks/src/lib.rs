@@ -8,6 +8,7 @@
 
 mod access;
 mod approvals;
+mod blocking_rules;
 mod breakage;
 mod change_limits;
 pub mod consequences;

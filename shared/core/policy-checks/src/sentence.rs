@@ -56,6 +56,11 @@ impl Sentence {
         Self { subject: Some(subject), ..self }
     }
 
+    /// Says the same claim in other words.
+    pub(crate) fn reword(&mut self, words: &str) {
+        *self = Self { claim: std::mem::take(&mut self.claim), words: words.to_owned(), ..Self::default() };
+    }
+
     pub(crate) fn append(&mut self, clause: &Self) {
         self.claim.extend(["\0", &clause.claim]);
         self.words += &clause.words;

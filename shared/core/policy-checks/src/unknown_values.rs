@@ -14,6 +14,7 @@ use plangate_redacted_plan::{Attribute, Proof, RedactedPlanView, Shown};
 
 use crate::access::definitions::Definition;
 pub use crate::access::definitions::DefinitionKind;
+use crate::blocking_rules::BlockingRules;
 use crate::index::{WorkspaceIndex, proven};
 use crate::policy_preview::identifier_placeholders;
 use crate::reference_types::fits;
@@ -59,6 +60,7 @@ impl UnknownValues {
         let mut values = Self::default();
 
         for resource in plan.resources.iter().filter(|resource| !resource.actions.only_reads()) {
+            let blocking = BlockingRules::of(resource);
             for attribute in resource.attributes.iter().filter(|attribute| attribute.after == Some(Shown::Unknown)) {
                 let definition = Definition::from_path(&resource.kind, &attribute.path);
                 let is_accounted_for = if attribute.origin.is_some() {
@@ -75,7 +77,7 @@ impl UnknownValues {
 
                 let location =
                     AttributeLocation { address: resource.address.to_string(), path: attribute.path.clone() };
-                match definition {
+                match definition.filter(|_| !blocking.have(&attribute.path)) {
                     None => values.others.push(location),
                     Some(Definition { kind, .. }) => values.unreviewable.push(UnreviewableValue {
                         location,

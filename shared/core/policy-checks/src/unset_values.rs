@@ -10,6 +10,7 @@ use plangate_redacted_plan::{Attribute, RedactedPlan, Shown};
 
 use crate::access::PLACEMENT;
 use crate::access::definitions::{Definition, DefinitionKind};
+use crate::blocking_rules::BlockingRules;
 use crate::index::proven;
 use crate::object_name::ObjectName;
 use crate::reference_types::fits;
@@ -41,8 +42,10 @@ impl ConfigurationGaps {
 }
 
 /// Whether the attribute `name`, or the whole resource, has a part that is redacted, or unknown and not accounted for. Accounted
-/// for is what the configuration leaves unset, a workload's place, and the identifier of a planned resource of the right type.
+/// for is what the configuration leaves unset, a workload's place, the identifier of a planned resource of the right type, and what a
+/// new rule matches that can only block.
 pub fn has_unreviewable_part(resource: &Resource<'_>, name: Option<&str>, gaps: Option<&ConfigurationGaps>) -> bool {
+    let blocking = BlockingRules::of(resource);
     let is_accounted_for = |part: &Attribute<Value<'_>>| {
         let leaf = part.path.rsplit('.').next().and_then(|step| step.split('[').next()).unwrap_or_default();
         let is_identifier = |one: &Reference| {
@@ -50,6 +53,7 @@ pub fn has_unreviewable_part(resource: &Resource<'_>, name: Option<&str>, gaps: 
         };
         let is_reference = proven(part).is_some_and(|origin| origin.referred.all().iter().all(is_identifier));
         is_unset(resource, part, gaps)
+            || blocking.have(&part.path)
             || Definition::from_path(&resource.kind, &part.path).is_none()
                 && (is_reference || PLACEMENT.contains(&leaf))
     };

@@ -111,8 +111,10 @@ impl Explanation {
 pub(crate) fn to_facts(findings: Vec<(Finding, String)>) -> Vec<Fact> {
     let equal = split(findings, |(finding, workspaces)| (finding.headline_key(), workspaces.clone()));
     let findings = equal.into_iter().filter_map(|same| {
-        let (findings, mut workspaces): (Vec<_>, Vec<_>) = same.into_iter().unzip();
-        let number = severities(findings.iter().filter(|finding| finding.is_recorded())).total();
+        let (mut findings, mut workspaces): (Vec<Finding>, Vec<_>) = same.into_iter().unzip();
+        findings.sort_by_key(|finding| finding.severity.sort_key());
+        let highest = findings.first()?.severity;
+        let number = severities(findings.iter().filter(|one| one.is_recorded() && one.severity == highest)).total();
         Some((Finding::merge_headlines(findings)?, (workspaces.pop()?, number)))
     });
 

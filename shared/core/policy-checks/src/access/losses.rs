@@ -12,6 +12,7 @@
 mod isolation;
 mod ledger;
 mod members;
+mod moved_ports;
 mod policies;
 mod row;
 mod traffic;
@@ -47,6 +48,8 @@ pub(crate) struct Losses<'r> {
     are_repeated: BTreeMap<Place<'r>, bool>,
     /// The attributes that were compared for all their holders.
     compared: BTreeMap<Place<'r>, bool>,
+    /// For a place that gives a connection another port and nothing else, the headline of that move.
+    moves: BTreeMap<Place<'r>, String>,
 }
 
 impl<'r> Losses<'r> {
@@ -77,7 +80,9 @@ impl<'r> Losses<'r> {
         losses
     }
 
-    fn add(&mut self, Comparison { place, lost, reduced, is_understood, is_dispensable, is_repeated }: Comparison<'r>) {
+    fn add(&mut self, comparison: Comparison<'r>) {
+        let Comparison { place, lost, reduced, moved, is_understood, is_dispensable, is_repeated } = comparison;
+        self.moves.extend(moved.map(|words| (place, words)));
         *self.are_dispensable.entry(place.address).or_insert(true) &= is_dispensable;
         *self.are_repeated.entry(place).or_insert(true) &= is_repeated;
         *self.compared.entry(place).or_insert(true) &= is_understood;
@@ -125,6 +130,14 @@ impl<'r> Losses<'r> {
             description
                 .details
                 .extend(is_kept.then(|| say!("kept-elsewhere", "Another resource still grants the same access")));
+            return description;
+        }
+
+        let moves: &BTreeMap<Place<'_>, String> = &self.moves;
+        let moved = [attribute, None].into_iter().find_map(|attribute| moves.get(&Place { address: &resource.address, attribute }));
+        let is_ordinary = !description.is_vague && description.severity().is_none_or(|one| one.is_below(Severity::High));
+        if let Some(words) = moved.filter(|_| is_ordinary) {
+            description.text.reword(words);
             return description;
         }
 

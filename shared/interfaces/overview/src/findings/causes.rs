@@ -55,10 +55,8 @@ pub(super) fn describe<'a>(
 
     let mut parts = Vec::from_iter(consequences.iter().map(|consequence| plan.consequence_part(consequence)));
     parts.extend(described.iter().map(|record| plan.record_part(record, judged)));
-    // "Encryption will end" says more than "will be destroyed".
-    let says_little = |part: &Part<'_>| !part.draft.finding.is_recorded() && part.draft.details.is_empty();
     parts.sort_by_cached_key(|part| {
-        (part.draft.finding.is_vague, part.is_implied, part.draft.finding.severity.sort_key(), says_little(part))
+        (part.draft.finding.is_vague, part.is_implied, part.draft.finding.severity.sort_key(), says_little(&part.draft))
     });
 
     let by_cause = split(parts.into_iter().enumerate().collect(), |(index, part)| part.cause.clone().ok_or(*index));
@@ -73,6 +71,11 @@ pub(super) fn describe<'a>(
     add_users(&mut findings, users.iter().map(|record| plan.record_part(record, judged).draft));
     findings.sort_by_cached_key(|one| one.finding.severity.sort_key());
     findings
+}
+
+/// "Encryption will end" says more than "will be destroyed".
+const fn says_little(draft: &Draft) -> bool {
+    !draft.finding.is_recorded() && draft.details.is_empty()
 }
 
 pub(crate) fn names_users(record: &FindingRecord) -> bool {
@@ -116,9 +119,12 @@ fn join(parts: Vec<Part<'_>>) -> Option<Draft> {
 
     let detail = parts.first()?.draft.detail.clone();
     let (mut findings, mut sentences, mut remedies) = (Vec::new(), Vec::new(), Vec::new());
+    let is_loss = parts.first()?.draft.finding.reasons == [FindingCode::AccessLost.code()];
     for Part { draft, is_implied, .. } in parts {
         if findings.is_empty() || !is_implied {
-            let is_severe = !is_implied && draft.finding.severity.is_at_least(Severity::High);
+            // That the rule or the policy will be destroyed only repeats who loses access.
+            let is_repeated = is_loss && says_little(&draft) && draft.finding.severity == Severity::High;
+            let is_severe = !is_implied && !is_repeated && draft.finding.severity.is_at_least(Severity::High);
             sentences.push(Sentence { is_severe, ..draft.headline });
             sentences
                 .extend(draft.details.into_iter().map(|one| Sentence { is_severe: is_severe && one.is_severe, ..one }));

@@ -69,6 +69,7 @@ impl Draft {
             severe.extend(short.filter(|short| *short != headline));
         }
 
+        others.retain(|detail| *detail != headline);
         let severe = distinct(severe);
         let severe_details = severe.len();
         let details = distinct(severe.into_iter().chain(others));

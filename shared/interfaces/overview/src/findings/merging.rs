@@ -3,7 +3,7 @@
 use std::hash::Hash;
 
 use plangate_base::hashing::{HashMap, distinct};
-use plangate_findings::code;
+use plangate_findings::{Severity, code};
 
 use super::model::Finding;
 use super::shortening::shorter_form;
@@ -47,7 +47,9 @@ impl Finding {
         let headline = to_template(&self.headline, &self.objects);
         let noun = self.objects.first().filter(|_| headline.contains(PLACEHOLDER)).map(|object| object.noun.clone());
         let flags = (self.is_recorded(), self.is_vague, self.is_unrated, self.is_unverified);
-        (self.severity, flags, headline, noun, self.acceptance.clone())
+        // The very same words are one row, with the highest severity. Only a critical one must be accepted by itself.
+        let is_literal = noun.is_none() && self.severity != Severity::Critical;
+        ((!is_literal).then_some(self.severity), flags, headline, noun, self.acceptance.clone())
     }
 
     /// Merges findings that have the same [`Self::headline_key`]. Each detail says whose it is.

@@ -295,15 +295,21 @@ impl Finding {
     /// What must not be folded.
     fn open_details(&self) -> Vec<String> {
         let mut last = to_template(&self.headline, &self.objects);
-        let severe = self.details.iter().take(self.severe_details).map(|detail| {
+        let (mut open, mut is_in_list) = (Vec::from_iter(self.accepted()), false);
+        for detail in self.details.iter().take(self.severe_details) {
             let whole = to_template(detail, &self.objects);
-            if let Some(names) = further_names(&whole, &last) {
-                return format!("Also {}", fill(names, &self.objects));
+            let names = further_names(&whole, &last).map(|names| fill(names, &self.objects));
+            match (&names, open.last_mut()) {
+                (Some(names), Some(list)) if is_in_list => list.extend(["; ", names]),
+                (Some(names), _) => open.push(format!("Also {names}")),
+                (None, _) => {
+                    open.push(detail.clone());
+                    last = whole;
+                }
             }
-            last = whole;
-            detail.clone()
-        });
-        self.accepted().into_iter().chain(severe).collect()
+            is_in_list = names.is_some();
+        }
+        open
     }
 
     /// A headline only counts several objects.

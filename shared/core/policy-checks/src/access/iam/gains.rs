@@ -110,7 +110,7 @@ pub(in crate::access) fn gains(
             reach.into_iter().chain(grant.administers(budget).then_some(Grade::Administrative)).collect();
         let grades = if grades.is_empty() { vec![Grade::FurtherActions] } else { grades };
 
-        let text = grant_sentence(&grant, &allowed, holder, reach);
+        let text = grant_sentence(&grant, &allowed, holder, &own);
         let severity = grant.severity(&own, account, budget);
         let mut description =
             Description { is_unlimited: grant.is_unlimited(), severity, ..Description::graded(text, grades) };

@@ -6,6 +6,7 @@ use plangate_base::display::{and_more, list_some};
 use plangate_findings::{Grade, code};
 use plangate_secrets::free_text::is_public_in_policy;
 
+use crate::access::iam::metadata::reveals_only_metadata;
 use crate::access::iam::name_set::{NamePattern as _, NameSet};
 use crate::access::iam::policy::Statement;
 use crate::access::iam::principal::Principal;
@@ -19,8 +20,9 @@ const MAX_BRIEF_NAMES: usize = 1;
 const LENGTHS: [usize; 2] = [MAX_LISTED_NAMES, MAX_BRIEF_NAMES];
 const MAX_LISTED_CONDITIONS: usize = 2;
 
-/// Describes `grant`, which none of the `former` statements covers.
-pub(super) fn grant_sentence(grant: &Statement, former: &[&Statement], holder: &str, reach: Option<Grade>) -> Sentence {
+/// Describes `grant`, which none of the `former` statements covers. `own` are the accounts that count as the plan's.
+pub(super) fn grant_sentence(grant: &Statement, former: &[&Statement], holder: &str, own: &[&str]) -> Sentence {
+    let reach = grant.reach(own);
     let has_actions = |old: &&Statement| grant.action_names.iter().all(|name| old.action_names.contains(name));
     let predecessor = former.iter().copied().filter(|old| old.principals.covers(&grant.principals)).find(has_actions);
     let [actions, main_action] = LENGTHS.map(|max| some_actions(grant, max));
@@ -33,12 +35,12 @@ pub(super) fn grant_sentence(grant: &Statement, former: &[&Statement], holder: &
     let [who, main_caller] = LENGTHS.map(|max| principals(grant, reach, max));
     let subject = oidc_subject(grant, predecessor).filter(|_| reach != Some(Grade::Public));
     let gone = removed_conditions(grant, predecessor);
-    let limit = match subject {
-        _ if !gone.is_empty() => ", with a condition removed",
-        Some(_) => "",
-        None => brief_conditions(grant),
+    let (main_caller, limit) = match (subject, new_accounts(grant, predecessor, own)) {
+        (subject, _) if !gone.is_empty() => (subject.unwrap_or(main_caller), ", with a condition removed".to_owned()),
+        (Some(subject), _) => (subject, String::new()),
+        (None, Some(accounts)) => (accounts, format!(", through {main_caller}")),
+        (None, None) => (main_caller, brief_conditions(grant).to_owned()),
     };
-    let main_caller = subject.unwrap_or(main_caller);
 
     let mut sentence = if grant.principals == NameSet::Unnamed {
         say!("gains", "{holder} gains {actions}{resources}", holder, actions, resources)
@@ -118,6 +120,10 @@ fn some_actions(statement: &Statement, max: usize) -> String {
     if names.len() > max {
         sort_actions(&mut names);
     }
+    if max == MAX_BRIEF_NAMES {
+        // A headline names what makes the finding severe.
+        names.sort_by_key(|name| reveals_only_metadata(name));
+    }
 
     match &statement.actions {
         NameSet::NotIn(_) => format!("every action except {}", join_names(names, max)),
@@ -183,6 +189,21 @@ fn oidc_subject(grant: &Statement, predecessor: Option<&Statement>) -> Option<St
         subjects.iter().min_by_key(|subject| (known.contains(subject), subject.find('*').unwrap_or(usize::MAX)))?;
     let are_public = subjects.iter().all(|subject| is_public_in_policy(&condition.key, subject));
     are_public.then(|| and_more(&format!("OIDC subject {}", code(widest)), subjects.len() - 1))
+}
+
+/// A service acts for whoever its conditions name, so the news is each further account there.
+fn new_accounts(grant: &Statement, predecessor: Option<&Statement>, own: &[&str]) -> Option<String> {
+    fn accounts(statement: &Statement) -> impl Iterator<Item = &str> {
+        let owners = statement.conditions.iter().filter_map(|condition| condition.accounts()).flatten();
+        owners.filter(|owner| owner.len() == 12 && owner.bytes().all(|byte| byte.is_ascii_digit()))
+    }
+    let is_service = matches!(grant.named(), [Principal { kind: "Service", .. }]);
+    if !is_service || grant.reach(own) != Some(Grade::OtherAccount) {
+        return None;
+    }
+    let known = BTreeSet::from_iter(predecessor.into_iter().flat_map(accounts).chain(own.iter().copied()));
+    let new = BTreeSet::from_iter(accounts(grant).filter(|account| !known.contains(account)));
+    Some(and_more(&format!("account {}", new.first()?), new.len() - 1))
 }
 
 const fn brief_conditions(statement: &Statement) -> &'static str {

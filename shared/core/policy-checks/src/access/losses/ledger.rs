@@ -19,6 +19,8 @@ pub(super) struct Comparison<'r> {
     pub(super) lost: Vec<Description>,
     /// The actions and resources that a caller loses while it keeps others.
     pub(super) reduced: Vec<Description>,
+    /// The headline of a connection that gets another port here.
+    pub(super) moved: Option<String>,
     /// Whether all that the holder has afterwards could be read.
     pub(super) is_understood: bool,
     /// These two are as in [`super::Losses`].
@@ -32,6 +34,7 @@ impl<'r> Comparison<'r> {
             place,
             lost: Vec::new(),
             reduced: Vec::new(),
+            moved: None,
             is_understood: false,
             is_dispensable: false,
             is_repeated: false,
@@ -41,7 +44,7 @@ impl<'r> Comparison<'r> {
     /// `keeps_limits` is whether the denials of the place stay in force.
     pub(super) fn new(place: Place<'r>, lost: Vec<Description>, keeps_limits: bool, is_repeated: bool) -> Self {
         let is_dispensable = keeps_limits && lost.iter().all(|one| one.severity() == Some(Severity::Medium));
-        Self { place, lost, reduced: Vec::new(), is_understood: true, is_dispensable, is_repeated }
+        Self { place, lost, reduced: Vec::new(), moved: None, is_understood: true, is_dispensable, is_repeated }
     }
 }
 
@@ -130,7 +133,7 @@ impl<'r, K: Ord + Clone, T: Clone> Ledger<'r, K, T> {
     ) {
         let mut report = |comparison: Comparison<'r>| {
             for place in self.links.get(&comparison.place).into_iter().flatten() {
-                report(Comparison { place: *place, lost: Vec::new(), reduced: Vec::new(), ..comparison });
+                report(Comparison { place: *place, lost: Vec::new(), reduced: Vec::new(), moved: None, ..comparison });
             }
             report(comparison);
         };

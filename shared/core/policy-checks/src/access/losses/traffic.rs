@@ -1,12 +1,13 @@
 //! Gathers the rules of each security group and network ACL, and the routes of each table.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_findings::{Severity, code};
 use plangate_plan::network::{ListKind, Peer, Protocol, Rule, is_outgoing};
 use plangate_plan::value::Value;
 
 use crate::access::losses::ledger::{Account, Comparison, Ledger};
+use crate::access::losses::moved_ports;
 use crate::access::losses::row::Row;
 use crate::access::network::{self, Coverage, RuleList, list_name};
 use crate::access::step_budget::StepBudget;
@@ -95,6 +96,13 @@ impl Holder {
             rule.allows && !has.covers(rule, budget) && !matches!(&rule.peer, Peer::Named(id) if is_destroyed(id))
         };
 
+        let whole = RuleList { before, after, name: "", is_outgoing: self.is_outgoing, is_acl: self.kind == ListKind::Acl };
+        let moves = match self.kind {
+            // Better words must not use up the steps on which findings depend.
+            ListKind::Group if !self.id.is_empty() => moved_ports::headlines(&whole, &self.id, &budget.another()),
+            _ => BTreeMap::new(),
+        };
+
         let comparisons = changes.iter().map(|(place, [old, new])| {
             let noun = match self.kind {
                 ListKind::Group => "security group",
@@ -102,23 +110,23 @@ impl Holder {
                 ListKind::Routes => "route table",
             };
             let name = list_name(noun, &self.id, place.attribute.is_some());
-            let list = RuleList {
-                before,
-                after,
-                name: &name,
-                is_outgoing: self.is_outgoing,
-                is_acl: self.kind == ListKind::Acl,
-            };
+            let list = RuleList { name: &name, ..whole };
 
             let mut lost = Vec::from_iter(old.iter().filter(is_lost).filter_map(|rule| match self.kind {
                 ListKind::Routes => budget.spend_many(after.len()).then(|| lost_route(rule, after, &name)),
-                _ => list.closing(rule, budget),
+                _ => {
+                    let mut closing = list.closing(rule, budget)?;
+                    moves.get(rule).into_iter().for_each(|words| closing.text.reword(words));
+                    Some(closing)
+                }
             }));
             lost.extend(new.iter().filter(|rule| !rule.allows).filter_map(|rule| list.denial(rule, budget)));
 
             let is_named = |rule: &Rule| !matches!(rule.peer, Peer::Unseen { .. });
             let is_repeated = !self.id.is_empty() && new.iter().all(|rule| is_named(rule) && had.covers(rule, budget));
-            Comparison::new(*place, lost, old.iter().all(|rule| rule.allows), is_repeated)
+            let mut gained = new.iter().filter(|rule| !moves.is_empty() && !old.contains(rule));
+            let moved = gained.next().filter(|_| gained.next().is_none()).and_then(|rule| moves.get(rule)).cloned();
+            Comparison { moved, ..Comparison::new(*place, lost, old.iter().all(|rule| rule.allows), is_repeated) }
         });
         comparisons.collect()
     }
