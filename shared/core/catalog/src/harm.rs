@@ -96,7 +96,7 @@ pub enum Direction {
     Searched,
     /// The resource is destroyed.
     Deleted,
-    /// The resource is created. It needs `setting_of`.
+    /// The resource is created. It needs `setting_of`, unless it is an IAM policy or binding of Google.
     Created,
     /// A flag, or a word such as `ENABLED`, goes off. Unset is off.
     TurnedOff,

@@ -55,6 +55,8 @@ fn rules_of_constraint(constraint: &Constraint) -> [(bool, &'static str); 4] {
         FindingCode::MadePublic,
         FindingCode::FirewallWeakened,
         FindingCode::IndexRebuilt,
+        FindingCode::AccessLost,
+        FindingCode::MonitoringReduced,
     ];
     let last = constraint.state.0.last();
     [

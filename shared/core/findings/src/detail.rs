@@ -118,7 +118,8 @@ details! {
     /// Like [`Self::MinorLoss`], for one attribute.
     MinorLossIn(String) = "a minor loss in " for AccessLost,
     /// A need or a constraint of the catalog.
-    Breaks(Box<BrokenRule>) = "" for AccessMissing | RulesConflict | SettingInvalid | FirewallWeakened | IndexRebuilt | MadePublic,
+    Breaks(Box<BrokenRule>) = "" for AccessMissing | RulesConflict | SettingInvalid | FirewallWeakened | IndexRebuilt | MadePublic
+        | AccessLost | MonitoringReduced,
     /// These resources stay and use the object, in words for people.
     UsedBy(String) = "used by " for ServiceDisrupted,
     /// This many other workspaces use the object. They are not named, because the run's readers may have no permission there.

@@ -4,6 +4,7 @@
 mod direction;
 mod documents;
 mod expiry;
+mod google_roles;
 mod images;
 mod quantity;
 mod sentences;
@@ -55,9 +56,10 @@ pub(super) fn check<'m, 'd>(
     let budget = budget.another();
     let (mut tables, mut disabled) = (Tables::default(), BTreeSet::new());
     let new_objects = LazyCell::new(|| new_objects(document));
+    let new_in_google = LazyCell::new(|| google_roles::NewObjects::of(document));
     for row in rows.iter().copied().filter(|row| row.actions.counted().is_some() || row.actions.replaces()) {
         let entries = tables.of(&row.kind);
-        if row.actions == Actions::Create && entries.owner.is_none() {
+        if row.actions == Actions::Create && !entries.is_setting {
             continue;
         }
         // What a major version is depends on the engine.
@@ -71,7 +73,8 @@ pub(super) fn check<'m, 'd>(
                     .as_ref()
                     .is_some_and(|kind| new_objects.contains(&identity(kind, &owner.attribute, &after)))
         };
-        if row.actions == Actions::Create && entries.owner.is_some_and(is_new) {
+        let is_for_new_roles = || google_roles::owner(&row.kind).is_some_and(|owner| new_in_google.has_owner(owner, &after));
+        if row.actions == Actions::Create && (entries.owner.is_some_and(is_new) || is_for_new_roles()) {
             continue;
         }
         let change = Change { kind: &row.kind, actions: &row.actions, before: &before, after: &after };
@@ -160,7 +163,7 @@ fn harms(change: Change<'_>, entries: &Entries, budget: &StepBudget) -> Vec<Harm
     match actions {
         Actions::Delete => search.found.extend(whole(Direction::Deleted)),
         // A new object loses nothing, but a new setting of an existing object can do harm.
-        Actions::Create if entries.owner.is_none() => {}
+        Actions::Create if !entries.is_setting => {}
         _ => {
             search.found.extend(whole(Direction::Created).filter(|_| *actions != Actions::Update));
             search.fields(&[], before, after);
@@ -168,7 +171,7 @@ fn harms(change: Change<'_>, entries: &Entries, budget: &StepBudget) -> Vec<Harm
     }
 
     // An unknown object may be new, so the harm is only possible.
-    if *actions == Actions::Create && entries.owner.is_none_or(|owner| *after.get(&owner.attribute) == Value::Unknown) {
+    if *actions == Actions::Create && entries.owner.is_some_and(|owner| *after.get(&owner.attribute) == Value::Unknown) {
         search.found.iter_mut().for_each(|harm| harm.description = None);
     }
     search.found

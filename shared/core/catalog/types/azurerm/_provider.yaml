@@ -78,3 +78,8 @@ harms:
      paths: ["*_backend_address_pool_ids", backend_address_pool.fqdns, backend_address_pool.ip_addresses]}
   - {types: [azurerm_*_backend_address_pool_association], reason: service-stopped, subject: Load balancing, change: deleted}
   - {types: [azurerm_*_flexible_server], reason: service-stopped, subject: Major upgrade with downtime, change: major, paths: [.version]}
+
+  - {reason: access-lost, subject: "{} can only be reached through private endpoints", severity: medium, change: set-off,
+     paths: [.public_network_access_enabled]}
+  - {reason: access-lost, subject: "{} no longer accepts its keys", severity: medium, change: set-off,
+     paths: [.shared_access_key_enabled, .local_auth_enabled, .local_authentication_enabled]}

@@ -18,6 +18,9 @@ azurerm_container_registry:
   deletion:
     remains:
       - {data: unknown}
+  constraints:
+    - {id: denies-all, reason: access-lost, text: "no rule admits any network",
+       if: {id: set, network_rule_set.ip_rule: unset, network_rule_set.default_action: Deny}}
 
 azurerm_container_registry_agent_pool: {access: none}
 azurerm_container_registry_cache_rule: {access: none}

@@ -3,6 +3,14 @@ azurerm_key_vault:
   deletion:
     remains:
       - {data: unknown}
+  constraints:
+    - {id: denies-all, reason: access-lost, text: "no rule admits any network",
+       if: {id: set, network_acls.ip_rules: unset, network_acls.virtual_network_subnet_ids: unset, network_acls.default_action: Deny}}
+  harms:
+    - {reason: access-lost, subject: "{} loses all its access policies", change: emptied,
+       paths: [.access_policy]}
+    - {reason: access-lost, subject: "{} ignores its access policies, so only roles give access", change: turned-on,
+       paths: [.rbac_authorization_enabled, .enable_rbac_authorization]}
 
 azurerm_key_vault_access_policy:
   access: either

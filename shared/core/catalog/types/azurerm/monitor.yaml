@@ -9,7 +9,13 @@ azurerm_monitor_action_group:
 
 azurerm_monitor_activity_log_alert: {access: none}
 azurerm_monitor_alert_processing_rule_action_group: {access: none}
-azurerm_monitor_alert_processing_rule_suppression: {access: none}
+
+azurerm_monitor_alert_processing_rule_suppression:
+  access: none
+  constraints:
+    - {id: mutes-all, reason: monitoring-reduced, text: "it mutes all alerts of its scopes",
+       if: {condition: unset, schedule: unset, enabled: true}}
+
 azurerm_monitor_alert_prometheus_rule_group: {access: none}
 azurerm_monitor_autoscale_setting: {access: none}
 azurerm_monitor_data_collection_endpoint: {access: attributes}

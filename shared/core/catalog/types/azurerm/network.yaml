@@ -33,7 +33,13 @@ azurerm_network_security_perimeter: {access: limits}
 azurerm_network_security_perimeter_access_rule: {access: grant}
 azurerm_network_security_perimeter_association: {access: limits}
 azurerm_network_security_perimeter_profile: {access: limits}
-azurerm_network_security_rule: {access: either}
+
+azurerm_network_security_rule:
+  access: either
+  constraints:
+    - {id: denies-all, reason: access-lost, text: "it comes first, and matches all traffic",
+       if: {priority: 100, protocol: "*", source_address_prefix: "*", destination_address_prefix: "*", destination_port_range: "*", access: Deny}}
+
 azurerm_network_watcher: {access: none}
 
 azurerm_network_watcher_flow_log:

@@ -12,6 +12,9 @@ azurerm_storage_account:
   deletion:
     remains:
       - {data: unknown}
+  constraints:
+    - {id: denies-all, reason: access-lost, text: "no rule admits any network",
+       if: {id: set, network_rules.ip_rules: unset, network_rules.virtual_network_subnet_ids: unset, network_rules.default_action: Deny}}
 
 azurerm_storage_account_customer_managed_key: {access: none}
 azurerm_storage_account_local_user: {access: grant}
@@ -22,6 +25,9 @@ azurerm_storage_account_network_rules:
     - {if: {default_action: Allow}, grade: public, may_be: any, claim: all-networks, text: <The resource> admits traffic from all networks}
     - {attribute: default_action, if: {default_action: Allow}, grade: public, may_be: any, claim: all-networks,
        text: <The resource> admits traffic from all networks}
+  constraints:
+    - {id: denies-all, reason: access-lost, text: "no rule admits any network",
+       if: {storage_account_id: set, ip_rules: unset, virtual_network_subnet_ids: unset, default_action: Deny}}
 
 azurerm_storage_account_queue_properties: {access: attributes}
 azurerm_storage_account_static_website: {access: exposes}

@@ -1,4 +1,9 @@
-azurerm_windows_function_app: {access: exposes}
+azurerm_windows_function_app:
+  access: exposes
+  constraints:
+    - {id: denies-all, reason: access-lost, text: "no rule admits any network",
+       if: {id: set, site_config.ip_restriction: unset, site_config.ip_restriction_default_action: Deny}}
+
 azurerm_windows_function_app_slot: {access: exposes}
 
 azurerm_windows_virtual_machine:
@@ -10,5 +15,11 @@ azurerm_windows_virtual_machine:
       - {data: unknown}
 
 azurerm_windows_virtual_machine_scale_set: {access: attributes}
-azurerm_windows_web_app: {access: exposes}
+
+azurerm_windows_web_app:
+  access: exposes
+  constraints:
+    - {id: denies-all, reason: access-lost, text: "no rule admits any network",
+       if: {id: set, site_config.ip_restriction: unset, site_config.ip_restriction_default_action: Deny}}
+
 azurerm_windows_web_app_slot: {access: exposes}

@@ -23,7 +23,13 @@ cloudflare_byo_ip_prefix: {access: none}
 cloudflare_calls_sfu_app: {access: grant}
 cloudflare_calls_turn_app: {access: grant}
 cloudflare_certificate_pack: {access: none}
-cloudflare_cloud_connector_rules: {access: grant}
+
+cloudflare_cloud_connector_rules:
+  access: grant
+  setting_of: {attribute: zone_id}
+  harms:
+    - {reason: service-disrupted, subject: "{} removes all rules that it does not list", change: created}
+
 cloudflare_cloudforce_one_request: {access: none}
 cloudflare_cloudforce_one_request_asset: {access: none}
 cloudflare_cloudforce_one_request_message: {access: none}
@@ -104,7 +110,12 @@ cloudflare_load_balancer_pool:
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: [address]}, paths: [.origins]}
 
 cloudflare_logpull_retention: {access: none}
-cloudflare_logpush_job: {access: grant}
+
+cloudflare_logpush_job:
+  access: grant
+  harms:
+    - {reason: monitoring-reduced, subject: Logging, severity: high, change: turned-off, paths: [.enabled]}
+
 cloudflare_logpush_ownership_challenge: {access: none}
 cloudflare_magic_network_monitoring_configuration: {access: none}
 cloudflare_magic_network_monitoring_rule: {access: none}
@@ -118,7 +129,12 @@ cloudflare_magic_wan_ipsec_tunnel: {access: grant}
 cloudflare_magic_wan_static_route: {access: grant}
 cloudflare_managed_transforms: {access: either}
 cloudflare_mtls_certificate: {access: either}
-cloudflare_notification_policy: {access: none}
+
+cloudflare_notification_policy:
+  access: none
+  harms:
+    - {reason: monitoring-reduced, subject: Alerting, change: turned-off, paths: [.enabled]}
+
 cloudflare_notification_policy_webhooks: {access: none}
 cloudflare_observatory_scheduled_test: {access: none}
 cloudflare_organization: {access: either}
@@ -160,12 +176,21 @@ cloudflare_ruleset:
     - {reason: safeguard-removed, subject: Web firewall, change: fewer, paths: [.rules]}
     - {reason: access-lost, subject: "{} blocks requests", change: {gains: ["true"]}, paths: [rules.expression]}
     - {reason: access-lost, subject: "{} blocks requests", severity: medium, change: {gains: [block]}, paths: [action]}
+  constraints:
+    - {id: blocks-all, each: rules, reason: access-lost, text: "a rule blocks every request",
+       if: {enabled: {none: false}, action: block, expression: "true"}}
 
 cloudflare_schema_validation_operation_settings: {access: limits}
 cloudflare_schema_validation_schemas: {access: limits}
 cloudflare_schema_validation_settings: {access: limits}
 cloudflare_snippet: {access: either}
-cloudflare_snippet_rules: {access: either}
+
+cloudflare_snippet_rules:
+  access: either
+  setting_of: {attribute: zone_id}
+  harms:
+    - {reason: service-disrupted, subject: "{} removes all rules that it does not list", change: created}
+
 cloudflare_snippets: {access: either}
 cloudflare_spectrum_application: {access: grant}
 cloudflare_sso_connector: {access: either}
@@ -188,7 +213,13 @@ cloudflare_user: {access: none}
 cloudflare_user_agent_blocking_rule: {access: limits}
 cloudflare_waiting_room: {access: none}
 cloudflare_waiting_room_event: {access: none}
-cloudflare_waiting_room_rules: {access: none}
+
+cloudflare_waiting_room_rules:
+  access: none
+  setting_of: {attribute: waiting_room_id}
+  harms:
+    - {reason: service-disrupted, subject: "{} removes all rules that it does not list", change: created}
+
 cloudflare_waiting_room_settings: {access: none}
 cloudflare_web3_hostname: {access: grant}
 cloudflare_web_analytics_rule: {access: none}
@@ -254,7 +285,13 @@ cloudflare_zero_trust_organization: {access: either}
 cloudflare_zero_trust_risk_behavior: {access: none}
 cloudflare_zero_trust_risk_scoring_integration: {access: none}
 cloudflare_zero_trust_tunnel_cloudflared: {access: grant}
-cloudflare_zero_trust_tunnel_cloudflared_config: {access: grant}
+
+cloudflare_zero_trust_tunnel_cloudflared_config:
+  access: grant
+  setting_of: {attribute: tunnel_id}
+  harms:
+    - {reason: service-disrupted, subject: "{} removes all rules that it does not list", change: created}
+
 cloudflare_zero_trust_tunnel_cloudflared_route: {access: grant}
 cloudflare_zero_trust_tunnel_cloudflared_virtual_network: {access: none}
 cloudflare_zero_trust_tunnel_warp_connector: {access: grant}
@@ -283,6 +320,8 @@ cloudflare_zone_lockdown:
   access: limits
   harms:
     - {reason: safeguard-removed, subject: Web firewall, change: turned-on, paths: [.paused]}
+    - {reason: access-lost, subject: "{} blocks all addresses that it does not list", change: created}
+  setting_of: {attribute: zone_id}
 
 cloudflare_zone_setting:
   access: either

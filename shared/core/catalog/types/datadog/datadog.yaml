@@ -10,6 +10,11 @@ datadog_downtime_schedule:
   harms:
     - {reason: monitoring-reduced, subject: "{} mutes monitors in every scope", severity: high, change: {gains: ["*"]}, paths: [.scope]}
 
+datadog_ip_allowlist:
+  constraints:
+    - {id: denies-unlisted, reason: access-lost, text: "only the listed addresses can sign in",
+       if: {enabled: true}}
+
 datadog_logs_index:
   harms:
     - {reason: monitoring-reduced, subject: Exclusions, change: more, paths: [.exclusion_filter]}
@@ -17,6 +22,9 @@ datadog_logs_index:
   deletion:
     remains:
       - {data: unknown}
+  constraints:
+    - {id: drops-all, each: exclusion_filter, reason: monitoring-reduced, text: "a filter drops all logs",
+       if: {is_enabled: true, filter.query: {none: {not: "*"}}, filter.sample_rate: {above: 0.99}}}
 
 datadog_monitor:
   harms:
@@ -24,6 +32,16 @@ datadog_monitor:
     - {reason: monitoring-reduced, subject: "{} no longer notifies anyone", severity: high, change: {down: [[published, "-"], [draft]]},
        paths: [.draft_status]}
     - {reason: monitoring-reduced, subject: Alerting, change: turned-off, paths: [.notify_no_data]}
+
+datadog_organization_settings:
+  harms:
+    - {reason: access-lost, subject: "{} lets nobody sign in with a password", change: turned-on,
+       paths: [saml_strict_mode.enabled]}
+
+datadog_restriction_policy:
+  setting_of: {attribute: resource_id}
+  harms:
+    - {reason: access-lost, subject: "{} takes access from all whom it does not list", change: created}
 
 datadog_security_monitoring_rule:
   harms:

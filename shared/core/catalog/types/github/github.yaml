@@ -2,9 +2,21 @@ github_actions_environment_secret: {access: none}
 github_actions_environment_variable: {access: none}
 github_actions_hosted_runner: {access: grant}
 github_actions_organization_oidc_subject_claim_customization_template: {access: either}
-github_actions_organization_permissions: {access: either}
+
+github_actions_organization_permissions:
+  access: either
+  harms:
+    - {reason: access-lost, subject: "{} turns Actions off for all repositories", change: {down: [[all, selected], [none]]},
+       paths: [.enabled_repositories]}
+
 github_actions_organization_secret: {access: attributes}
-github_actions_organization_secret_repositories: {access: grant}
+
+github_actions_organization_secret_repositories:
+  access: grant
+  setting_of: {attribute: secret_name}
+  harms:
+    - {reason: access-lost, subject: "{} takes the secret from all repositories that it does not list", change: created}
+
 github_actions_organization_secret_repository: {access: grant}
 github_actions_organization_variable: {access: attributes}
 github_actions_repository_access_level: {access: grant}
@@ -18,7 +30,13 @@ github_actions_repository_permissions:
 github_actions_runner_group: {access: grant}
 github_actions_secret: {access: none}
 github_actions_variable: {access: none}
-github_app_installation_repositories: {access: grant}
+
+github_app_installation_repositories:
+  access: grant
+  setting_of: {attribute: installation_id}
+  harms:
+    - {reason: access-lost, subject: "{} takes the app from all repositories that it does not list", change: created}
+
 github_app_installation_repository: {access: grant}
 github_branch: {access: none}
 github_branch_default: {access: none}
@@ -28,14 +46,28 @@ github_branch_protection:
   harms:
     - {reason: safeguard-removed, subject: "{} protects other branches", change: changes, paths: [.pattern]}
     - {reason: safeguard-removed, subject: "{} allows force pushes or deletions", change: turned-on, paths: [.allows_force_pushes, .allows_deletions]}
+    - {reason: access-lost, subject: "{} makes its branches read-only", change: turned-on,
+       paths: [.lock_branch]}
 
 github_branch_protection_v3: {access: limits}
 github_codespaces_organization_secret: {access: attributes}
-github_codespaces_organization_secret_repositories: {access: grant}
+
+github_codespaces_organization_secret_repositories:
+  access: grant
+  setting_of: {attribute: secret_name}
+  harms:
+    - {reason: access-lost, subject: "{} takes the secret from all repositories that it does not list", change: created}
+
 github_codespaces_secret: {access: none}
 github_codespaces_user_secret: {access: none}
 github_dependabot_organization_secret: {access: attributes}
-github_dependabot_organization_secret_repositories: {access: grant}
+
+github_dependabot_organization_secret_repositories:
+  access: grant
+  setting_of: {attribute: secret_name}
+  harms:
+    - {reason: access-lost, subject: "{} takes the secret from all repositories that it does not list", change: created}
+
 github_dependabot_secret: {access: none}
 github_emu_group_mapping: {access: grant}
 github_enterprise_actions_permissions: {access: either}
@@ -75,6 +107,8 @@ github_organization_settings:
   harms:
     - {reason: access-widened, subject: "{} gives administrative access", severity: critical, change: {gains: [admin]},
        paths: [.role, .default_repository_permission]}
+    - {reason: access-lost, subject: "{} takes the base permission from all members", change: {down: [[admin, write, read], [none]]},
+       paths: [.default_repository_permission]}
 
 github_organization_webhook: {access: grant}
 github_project_card: {access: none}
@@ -101,6 +135,8 @@ github_repository_collaborator:
 github_repository_collaborators:
   access: grant
   setting_of: {attribute: repository, type: github_repository}
+  harms:
+    - {reason: access-lost, subject: "{} removes all users and teams that it does not list", change: created}
 
 github_repository_custom_property: {access: none}
 github_repository_dependabot_security_updates: {access: none}
@@ -122,7 +158,13 @@ github_repository_ruleset: {access: limits}
 github_repository_topics: {access: none}
 github_repository_webhook: {access: grant}
 github_team: {access: either}
-github_team_members: {access: grant}
+
+github_team_members:
+  access: grant
+  setting_of: {attribute: team_id}
+  harms:
+    - {reason: access-lost, subject: "{} removes all members that it does not list", change: created}
+
 github_team_membership: {access: grant}
 
 github_team_repository:
@@ -132,7 +174,13 @@ github_team_repository:
     - {reason: access-widened, subject: "{} gives administrative access", severity: high, change: {gains: [admin]}, paths: [permission]}
 
 github_team_settings: {access: either}
-github_team_sync_group_mapping: {access: grant}
+
+github_team_sync_group_mapping:
+  access: grant
+  setting_of: {attribute: team_slug}
+  harms:
+    - {reason: access-lost, subject: "{} removes all groups that it does not list", change: created}
+
 github_user_gpg_key: {access: grant}
 github_user_invitation_accepter: {access: grant}
 github_user_ssh_key: {access: grant}

@@ -81,3 +81,10 @@ harms:
   - {types: [google_compute_*backend_service], reason: service-stopped, subject: Load balancing, change: fewer, paths: [.backend]}
   - {types: [google_compute_*instance_group_manager], reason: service-stopped, subject: Load balancing, change: fewer, paths: [.target_pools]}
   - {types: [google_compute_*backend_service], reason: service-stopped, subject: Load balancing, change: zero, paths: [capacity_scaler]}
+
+  - {types: [google_*_iam_policy], reason: access-lost, subject: "{} removes all bindings that it does not list", change: created}
+  - {types: [google_*_iam_binding], reason: access-lost, subject: "{} takes its role from all members that it does not list", change: created}
+  - {types: [google_*_iam_policy], reason: access-lost, subject: "{} takes a role from a member", severity: medium, change: {loses: [members]},
+     paths: [.policy_data]}
+  - {types: [google_*_iam_binding], reason: access-lost, subject: "{} takes its role from a member", severity: medium, change: {loses: []},
+     paths: [.members]}

@@ -1,6 +1,12 @@
 google_access_context_manager_access_level: {access: either}
 google_access_context_manager_access_level_condition: {access: either}
-google_access_context_manager_access_levels: {access: either}
+
+google_access_context_manager_access_levels:
+  access: either
+  setting_of: {attribute: parent}
+  harms:
+    - {reason: access-lost, subject: "{} removes all access levels that it does not list", change: created}
+
 google_access_context_manager_access_policy: {access: limits}
 google_access_context_manager_access_policy_iam_binding: {access: grant}
 google_access_context_manager_access_policy_iam_member: {access: grant}
@@ -16,4 +22,9 @@ google_access_context_manager_service_perimeter_dry_run_resource: {access: limit
 google_access_context_manager_service_perimeter_egress_policy: {access: grant}
 google_access_context_manager_service_perimeter_ingress_policy: {access: grant}
 google_access_context_manager_service_perimeter_resource: {access: limits}
-google_access_context_manager_service_perimeters: {access: limits}
+
+google_access_context_manager_service_perimeters:
+  access: limits
+  setting_of: {attribute: parent}
+  harms:
+    - {reason: safeguard-removed, subject: "{} removes all perimeters that it does not list", change: created}

@@ -18,7 +18,13 @@ google_compute_disk_iam_member: {access: grant}
 google_compute_disk_iam_policy: {access: either}
 google_compute_disk_resource_policy_attachment: {access: none}
 google_compute_external_vpn_gateway: {access: none}
-google_compute_firewall: {access: either}
+
+google_compute_firewall:
+  access: either
+  constraints:
+    - {id: denies-all, reason: access-lost, text: "it overrides every ordinary rule",
+       if: {disabled: unset, priority: {below: 1001}, source_ranges: 0.0.0.0/0, target_tags: unset, target_service_accounts: unset, deny.protocol: all}}
+
 google_compute_firewall_policy: {access: either}
 google_compute_firewall_policy_association: {access: either}
 google_compute_firewall_policy_rule: {access: either}
@@ -99,7 +105,13 @@ google_compute_packet_mirroring: {access: grant}
 google_compute_per_instance_config: {access: attributes}
 google_compute_project_cloud_armor_tier: {access: limits}
 google_compute_project_default_network_tier: {access: none}
-google_compute_project_metadata: {access: grant}
+
+google_compute_project_metadata:
+  access: grant
+  setting_of: {attribute: project}
+  harms:
+    - {reason: access-lost, subject: "{} removes all metadata that it does not list, SSH keys too", change: created}
+
 google_compute_project_metadata_item: {access: grant}
 google_compute_public_advertised_prefix: {access: none}
 google_compute_public_delegated_prefix: {access: none}

@@ -24,6 +24,9 @@ google_container_cluster:
     - {reason: monitoring-reduced, subject: Logging, change: {down: [[logging.googleapis.com/kubernetes], [none]]}, paths: [.logging_service]}
     - {reason: monitoring-reduced, subject: Metrics, change: {down: [[monitoring.googleapis.com/kubernetes], [none]]}, paths: [.monitoring_service]}
     - {reason: monitoring-reduced, subject: Metrics, change: fewer, paths: [monitoring_config.enable_components]}
+  constraints:
+    - {id: denies-all, reason: access-lost, text: "its API admits no outside network",
+       if: {id: set, master_authorized_networks_config: set, master_authorized_networks_config.cidr_blocks: unset}}
 
 google_container_node_pool: {access: attributes}
 google_container_registry: {access: none}

@@ -1,5 +1,11 @@
 google_iam_access_boundary_policy: {access: limits}
-google_iam_deny_policy: {access: limits}
+
+google_iam_deny_policy:
+  access: limits
+  constraints:
+    - {id: denies-all, each: rules.deny_rule, reason: access-lost, text: "a rule applies to everybody",
+       if: {exception_principals: unset, denial_condition: unset, denied_principals: "principalSet://goog/public:all"}}
+
 google_iam_folders_policy_binding: {access: limits}
 google_iam_oauth_client: {access: grant}
 google_iam_oauth_client_credential: {access: grant}

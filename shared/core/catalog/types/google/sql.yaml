@@ -15,6 +15,8 @@ google_sql_database_instance:
     - {reason: safeguard-removed, subject: Storage autoscaling, change: turned-off, paths: [disk_autoresize]}
     - {reason: service-stopped, subject: Instance, change: {down: [[ALWAYS], [ON_DEMAND], [NEVER]]}, paths: [activation_policy]}
     - {reason: service-stopped, subject: Major upgrade with downtime, change: major, paths: [.database_version]}
+    - {reason: access-lost, subject: "{} no longer admits any network", change: emptied,
+       paths: [ip_configuration.authorized_networks]}
   deletion:
     remains:
       - {data: unknown}

@@ -14,7 +14,13 @@ google_storage_bucket:
       - {data: unknown}
 
 google_storage_bucket_access_control: {access: grant}
-google_storage_bucket_acl: {access: either}
+
+google_storage_bucket_acl:
+  access: either
+  setting_of: {attribute: bucket, type: google_storage_bucket}
+  harms:
+    - {reason: access-lost, subject: "{} removes all entries that it does not list", change: created}
+
 google_storage_bucket_iam_binding: {access: grant}
 google_storage_bucket_iam_member: {access: grant}
 google_storage_bucket_iam_policy: {access: either}
@@ -23,7 +29,13 @@ google_storage_control_folder_intelligence_config: {access: none}
 google_storage_control_organization_intelligence_config: {access: none}
 google_storage_control_project_intelligence_config: {access: none}
 google_storage_default_object_access_control: {access: grant}
-google_storage_default_object_acl: {access: either}
+
+google_storage_default_object_acl:
+  access: either
+  setting_of: {attribute: bucket, type: google_storage_bucket}
+  harms:
+    - {reason: access-lost, subject: "{} removes all entries that it does not list", change: created}
+
 google_storage_folder: {access: none}
 
 google_storage_hmac_key:

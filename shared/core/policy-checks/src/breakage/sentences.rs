@@ -51,6 +51,8 @@ fn broken(constraint: &Constraint, rule: &BrokenRule, who: &str, resource: &Reso
         FindingCode::FirewallWeakened => "is weakened",
         FindingCode::IndexRebuilt => "rebuilds an index",
         FindingCode::MadePublic => "becomes public",
+        FindingCode::AccessLost => "denies access",
+        FindingCode::MonitoringReduced => "ends monitoring",
         _ if constraint.severity.is_below(Severity::High) => "may not work",
         _ => "cannot work",
     };

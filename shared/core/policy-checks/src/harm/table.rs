@@ -5,11 +5,15 @@ use std::collections::BTreeMap;
 
 use plangate_catalog::harm::{Direction, HarmRule, SettingOf};
 
+use super::google_roles;
+
 /// The rules for a resource type, the most specific first.
 pub(crate) struct Entries {
     pub(super) all: Vec<&'static HarmRule>,
     /// The object of which the type is only a setting.
     pub(super) owner: Option<&'static SettingOf>,
+    /// Whether its creation can harm an existing object.
+    pub(super) is_setting: bool,
     /// Hundreds of patterns are matched only once for each path.
     by_path: RefCell<BTreeMap<Vec<String>, Vec<&'static HarmRule>>>,
 }
@@ -20,7 +24,8 @@ impl Entries {
         // A restart follows from a resize or an upgrade, so people read of it last.
         all.sort_by_key(|rule| matches!(rule.change, Direction::Restarts));
         let owner = plangate_catalog::find(kind).and_then(|entry| entry.setting_of.as_ref());
-        Self { all, owner, by_path: RefCell::default() }
+        let is_setting = owner.is_some() || google_roles::owner(kind).is_some();
+        Self { all, owner, is_setting, by_path: RefCell::default() }
     }
 
     /// Those about the value at `path`.
