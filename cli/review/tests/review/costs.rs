@@ -16,9 +16,12 @@ fn prices(downloaded_at: &str) -> Value {
     });
     for (price, keys) in [
         ("0.01", "public-ipv4"),
-        ("0.1", "ec2-host/small load-balancer-network load-balancer-classic vpc-endpoint transit-gateway-vpn transit-gateway-vpc \
+        (
+            "0.1",
+            "ec2-host/small load-balancer-network load-balancer-classic vpc-endpoint transit-gateway-vpn transit-gateway-vpc \
             network-firewall resolver-interface rds/createdbinstance:0016/single-az/small rds-serverless docdb/small opensearch/small \
-            redshift/small msk/small msk-storage mq/single-az/small kinesis-shard alarm"),
+            redshift/small msk/small msk-storage mq/single-az/small kinesis-shard alarm",
+        ),
         ("0.2", "mq/multi-az/small"),
         ("0.3", "alarm-high-resolution"),
         ("1", "ec2-host/large rds/createdbinstance:0016/single-az/large docdb/large hosted-zone waf-rule kms-key"),
@@ -130,7 +133,8 @@ fn each_case_has_its_cost() {
 
 #[test]
 fn each_price_rule_saves_on_the_way_down_what_it_adds_on_the_way_up() {
-    let mut untested: BTreeSet<_> = plangate_catalog::costs().priced.keys().filter(|kind| !kind.contains(' ')).cloned().collect();
+    let mut untested: BTreeSet<_> =
+        plangate_catalog::costs().priced.keys().filter(|kind| !kind.contains(' ')).cloned().collect();
     let mut wrong = Vec::new();
     for (number, kind, [smaller, larger], more) in cases(include_str!("resizes.txt")) {
         untested.remove(kind);
@@ -160,7 +164,11 @@ fn no_saving_is_shown_beside_what_may_cost_more() {
         (create("aws_iam_role.a", &json!({})), Some(-146.0)),
         (deleted("aws_memorydb_cluster.a"), Some(-146.0)),
     ] {
-        assert_eq!(cost(&project([deleted("aws_eks_cluster.a"), other.clone()]))["monthly_usd"].as_f64(), usd, "{other}");
+        assert_eq!(
+            cost(&project([deleted("aws_eks_cluster.a"), other.clone()]))["monthly_usd"].as_f64(),
+            usd,
+            "{other}"
+        );
 
         let apart = project([deleted("aws_eks_cluster.a")]);
         apart.write("other.json", plan([other]).to_string());

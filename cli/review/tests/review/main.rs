@@ -30,5 +30,6 @@ mod several_plans;
 mod severities;
 mod summary;
 mod summary_of_merges;
+mod true_sentences;
 mod unmarked;
 mod verdicts;

@@ -44,7 +44,14 @@ impl<'r, 'a> BlockingRules<'r, 'a> {
             is_new
                 && matches!(rule.get("action").elements(), [action] if !action.has_unseen() && !action.get("block").is_empty())
         };
-        after.get("rule").elements().iter().enumerate().filter(|(_, rule)| only_blocks(rule)).map(|(at, _)| at).collect()
+        after
+            .get("rule")
+            .elements()
+            .iter()
+            .enumerate()
+            .filter(|(_, rule)| only_blocks(rule))
+            .map(|(at, _)| at)
+            .collect()
     }
 }
 

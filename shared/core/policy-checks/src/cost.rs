@@ -157,7 +157,8 @@ impl<'m, 'd> Estimator<'_, 'm, 'd> {
             return Effect::default();
         }
 
-        let of_purchase = is_bought_otherwise.then(|| "its purchase option changes, such as to or from Spot".to_owned());
+        let of_purchase =
+            is_bought_otherwise.then(|| "its purchase option changes, such as to or from Spot".to_owned());
         let mut effect = Effect {
             gap: of_purchase.or(after.gap.clone()).or(before.gap.clone()),
             is_costly: true,

@@ -265,6 +265,8 @@ impl Described<'_> {
         let position = match &self.description {
             Some(one) if !one.is_certain => 3,
             Some(one) if one.is_unlimited || one.grades.contains(&Grade::Public) => 0,
+            // Who loses all access matters more than who is named in its place.
+            Some(_) if self.finding.reason == FindingCode::AccessLost.code() && self.finding.path.is_none() => 0,
             Some(_) => 1,
             None => 2,
         };

@@ -73,7 +73,8 @@ pub(super) fn check<'m, 'd>(
                     .as_ref()
                     .is_some_and(|kind| new_objects.contains(&identity(kind, &owner.attribute, &after)))
         };
-        let is_for_new_roles = || google_roles::owner(&row.kind).is_some_and(|owner| new_in_google.has_owner(owner, &after));
+        let is_for_new_roles =
+            || google_roles::owner(&row.kind).is_some_and(|owner| new_in_google.has_owner(owner, &after));
         if row.actions == Actions::Create && (entries.owner.is_some_and(is_new) || is_for_new_roles()) {
             continue;
         }
@@ -171,7 +172,8 @@ fn harms(change: Change<'_>, entries: &Entries, budget: &StepBudget) -> Vec<Harm
     }
 
     // An unknown object may be new, so the harm is only possible.
-    if *actions == Actions::Create && entries.owner.is_some_and(|owner| *after.get(&owner.attribute) == Value::Unknown) {
+    if *actions == Actions::Create && entries.owner.is_some_and(|owner| *after.get(&owner.attribute) == Value::Unknown)
+    {
         search.found.iter_mut().for_each(|harm| harm.description = None);
     }
     search.found

@@ -38,7 +38,8 @@ pub(crate) fn without_defaults<'r, 'd>(resource: &'r ResourceChange<'_, Value<'d
 fn level(before: &mut Value<'_>, after: &mut Value<'_>, is_awsvpc: bool) {
     let documents = [&*before, &*after].map(|side| Value::of_document(side.text()?));
     let [Some(old), Some(new)] = &documents else { return };
-    let [old, new] = [(old, new), (new, old)].map(|(own, other)| list(own, other, Part::Container, is_awsvpc).to_json());
+    let [old, new] =
+        [(old, new), (new, old)].map(|(own, other)| list(own, other, Part::Container, is_awsvpc).to_json());
     (*before, *after) = (Value::String(old.into()), Value::String(new.into()));
 }
 

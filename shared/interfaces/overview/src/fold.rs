@@ -108,10 +108,7 @@ impl Folded {
     /// The line that names them: `known after apply: arn, id`.
     pub fn text(&self) -> Option<String> {
         let mut parts = Vec::new();
-        for (label, paths) in [
-            ("not set (was false, 0 or empty)", &self.unset),
-            ("known after apply", &self.unknown),
-        ] {
+        for (label, paths) in [("not set (was false, 0 or empty)", &self.unset), ("known after apply", &self.unknown)] {
             if !paths.is_empty() {
                 parts.push(format!("{label}: {}", paths.join(", ")));
             }

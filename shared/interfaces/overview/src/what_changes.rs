@@ -35,6 +35,8 @@ use crate::findings::Finding;
 
 /// One more line counts the other updates.
 pub(crate) const MAX_LINES: usize = 6;
+/// A plan that only creates gets one sentence if it has more resources.
+const MAX_LISTED_CREATIONS: usize = 20;
 
 /// The lines about destructions, about updates and about additions. They are safe to print, and have names in backticks.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -140,10 +142,11 @@ pub(crate) fn to_fact(line: &str) -> Fact {
 /// Returns at most `max` lines. The last has all objects that are left.
 fn to_lines(list: List<'_>, verb: Verb, max: usize, changes: &Changes<'_>) -> Vec<String> {
     let mut groups = list.into_groups(verb, max, changes);
-    let only_creates = || changes.all.iter().all(|one| one.verb == Verb::Create);
-    if groups.len() > max {
-        // The first few of many new objects would seem to be what the plan is about.
-        let rest = groups.split_off(if only_creates() { 0 } else { max - 1 });
+    let is_many = groups.len() > max || changes.all.len() > MAX_LISTED_CREATIONS;
+    if is_many && changes.all.iter().all(|one| one.verb == Verb::Create) {
+        groups = vec![List::joined(groups)];
+    } else if groups.len() > max {
+        let rest = groups.split_off(max - 1);
         groups.push(List::joined(rest));
     }
     let words = match verb {

@@ -134,8 +134,11 @@ impl<'r> Losses<'r> {
         }
 
         let moves: &BTreeMap<Place<'_>, String> = &self.moves;
-        let moved = [attribute, None].into_iter().find_map(|attribute| moves.get(&Place { address: &resource.address, attribute }));
-        let is_ordinary = !description.is_vague && description.severity().is_none_or(|one| one.is_below(Severity::High));
+        let moved = [attribute, None]
+            .into_iter()
+            .find_map(|attribute| moves.get(&Place { address: &resource.address, attribute }));
+        let is_ordinary =
+            !description.is_vague && description.severity().is_none_or(|one| one.is_below(Severity::High));
         if let Some(words) = moved.filter(|_| is_ordinary) {
             description.text.reword(words);
             return description;

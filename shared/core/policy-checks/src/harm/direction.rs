@@ -39,6 +39,8 @@ const OFF: [&str; 13] = [
 pub(super) struct Loss {
     /// In words, such as `90 days → 7 days`.
     pub(super) text: String,
+    /// What the object does, if that reads better than the usual sentence with the `text`.
+    pub(super) predicate: Option<String>,
     /// Whether only old versions or snapshots expire.
     pub(super) spares_current_objects: bool,
     /// Whether the removed rules of a firewall only counted requests.
@@ -47,7 +49,7 @@ pub(super) struct Loss {
 
 impl Loss {
     pub(super) const fn new(text: String) -> Self {
-        Self { text, spares_current_objects: false, only_counted: false }
+        Self { text, predicate: None, spares_current_objects: false, only_counted: false }
     }
 }
 
@@ -132,7 +134,7 @@ pub(super) fn loss(
         Direction::SetZero => quantity::to_zero(before, after),
         Direction::Falls(factor) => quantity::fall(before, after, *factor),
         Direction::Steep(factor) => quantity::to_zero(before, after).or_else(|| quantity::fall(before, after, *factor)),
-        Direction::Images => images::shortened(before, after, budget),
+        Direction::Images => return images::shortened(before, after, budget),
         Direction::Tls => (tls::oldest_version(after)? < tls::oldest_version(before)?)
             .then(|| format!("older TLS versions are accepted, {}", as_written())),
         Direction::Emptied => (is_in_use(before) && after.is_empty()).then(|| "removed".to_owned()),

@@ -4,6 +4,7 @@ use plangate_plan::value::Value;
 
 use crate::access::StepBudget;
 use crate::description::codes;
+use crate::harm::direction::Loss;
 use crate::harm::quantity::{amount, number};
 
 /// The images that a rule selects.
@@ -24,21 +25,22 @@ struct Rule<'v> {
 }
 
 /// What expires sooner, in words. A first rule for untagged images is ordinary cleaning.
-pub(super) fn shortened(before: &Value<'_>, after: &Value<'_>, budget: &StepBudget) -> Option<String> {
+pub(super) fn shortened(before: &Value<'_>, after: &Value<'_>, budget: &StepBudget) -> Option<Loss> {
     let old = before.text().and_then(Value::of_document).unwrap_or(Value::Null);
     let new = Value::of_document(after.text()?)?;
     let (old, new) = (rules(&old), rules(&new));
     let named = old.iter().chain(&new).map(|rule| rule.images.clone()).filter(|images| *images != Images::Any);
     for images in named.chain([Images::Tagged(Vec::new()), Images::Untagged]) {
         if !budget.spend_many(old.len() + new.len()) {
-            return Some("the rules are too many to compare".to_owned());
+            return Some(Loss::new("the rules are too many to compare".to_owned()));
         }
         let Some(is) = deciding(&new, &images) else { continue };
         let was = deciding(&old, &images);
         let is_sooner = was.map_or(images != Images::Untagged, |was| was.measure != is.measure || is.limit < was.limit);
         if is_sooner {
-            let was = was.map_or("unlimited".to_owned(), Rule::kept);
-            return Some(format!("{was} → {} for {}", is.kept(), images.in_words()));
+            let text =
+                format!("{} → {} for {}", was.map_or("unlimited".to_owned(), Rule::kept), is.kept(), images.in_words());
+            return Some(Loss { predicate: was.is_none().then(|| is.first_limit(&images)), ..Loss::new(text) });
         }
     }
     None
@@ -76,6 +78,17 @@ fn rules<'v>(policy: &'v Value<'v>) -> Vec<Rule<'v>> {
 }
 
 impl Rule<'_> {
+    fn first_limit(&self, images: &Images) -> String {
+        let (kept, images) = (self.kept(), images.in_words());
+        if self.measure.starts_with("since") {
+            format!("will delete {images} after {kept}")
+        } else if kept == "1" {
+            format!("will keep only the newest of its {images}")
+        } else {
+            format!("will keep only the newest {kept} {images}")
+        }
+    }
+
     fn kept(&self) -> String {
         amount(self.limit, if self.measure.starts_with("since") { "days" } else { "" })
     }

@@ -13,8 +13,11 @@ pub(super) fn describe(rule: &HarmRule, change: Change<'_>, path: &[&str], loss:
     if rule.change == Direction::Restarts {
         return restart(change, path, &loss.text);
     }
-    Description { is_minor: rule.is_minor, ..Description::ungraded(sentence(rule, change, path, &loss.text)) }
-        .with_severity(severity(rule, change, loss))
+    let mut text = sentence(rule, change, path, &loss.text);
+    if let Some(predicate) = &loss.predicate {
+        text.reword(&format!("{OBJECT} {predicate}"));
+    }
+    Description { is_minor: rule.is_minor, ..Description::ungraded(text) }.with_severity(severity(rule, change, loss))
 }
 
 fn severity(rule: &HarmRule, change: Change<'_>, loss: &Loss) -> Severity {

@@ -32,7 +32,8 @@ fn pruned<'d>(value: &Value<'d>, is_element: bool) -> Value<'d> {
     match value {
         Value::Array(elements) => Value::Array(elements.iter().map(|element| pruned(element, true)).collect()),
         Value::Object(fields) => {
-            let kept = fields.iter().filter(|(key, field)| *field != Value::Null && !(is_element && is_filler(key, field)));
+            let kept =
+                fields.iter().filter(|(key, field)| *field != Value::Null && !(is_element && is_filler(key, field)));
             Value::Object(kept.map(|(key, field)| (key.clone(), pruned(field, false))).collect())
         }
         _ => value.clone(),

@@ -54,7 +54,10 @@ fn distinct_lines(runs: &[GroupInput<'_>], number: usize) -> Vec<SharedLine> {
     let lines = runs.iter().enumerate().filter_map(|(at, run)| Some((at, run.judgement.what_changes.0.get(number)?)));
     let mut equal = split(lines.filter(|(_, lines)| !lines.is_empty()).collect(), |&(_, lines)| lines);
     equal.sort_by_key(|same| Reverse(same.len()));
-    equal.iter().filter_map(|same| Some((same.first()?.1.join(" "), same.iter().map(|(at, _)| *at).collect()))).collect()
+    equal
+        .iter()
+        .filter_map(|same| Some((same.first()?.1.join(" "), same.iter().map(|(at, _)| *at).collect())))
+        .collect()
 }
 
 /// The runs whose line is not among the first `shown`.

@@ -60,7 +60,9 @@ fn names_existing(changes: &Changes<'_>) -> bool {
         };
         planned.attributes.iter().filter(|one| !LABELS.contains(&one.name())).any(|one| match &one.after {
             Some(Shown::Known(value)) => value.texts().any(is_existing),
-            Some(Shown::Sensitive) => REFERENCE_ENDS.iter().any(|end| one.name().ends_with(end) || one.path.ends_with(end)),
+            Some(Shown::Sensitive) => {
+                REFERENCE_ENDS.iter().any(|end| one.name().ends_with(end) || one.path.ends_with(end))
+            }
             Some(Shown::Unknown) | None => false,
         })
     })

@@ -53,7 +53,8 @@ pub(super) fn edits(changed: Changed<'_>, changes: &Changes<'_>) -> Edits {
 
 fn of_attribute(name: &str, parts: &[Attribute<Value<'_>>], changed: Changed<'_>, changes: &Changes<'_>) -> Edits {
     // The containers have much more than the images that describe a task.
-    let describing = changed.rule().into_iter().flat_map(|rule| &rule.described_by).filter(|path| top(path) != CONTAINERS);
+    let describing =
+        changed.rule().into_iter().flat_map(|rule| &rule.described_by).filter(|path| top(path) != CONTAINERS);
     let priority = match name {
         "tags" | "tags_all" => Priority::Minor,
         _ if describing.chain(&changed.planned.details.replaced_by).any(|path| top(path) == name) => Priority::Main,

@@ -119,24 +119,46 @@ fn a_replacement_begins_with_its_cause_and_ends_with_its_side_effects() {
 }
 
 #[test]
-fn only_empty_and_computed_values_of_a_creation_or_deletion_are_folded() {
+fn a_creation_or_deletion_omits_empty_values_and_folds_computed_ones() {
     let values = json!({"blocks": [{}], "list": [], "map": {}, "off": false, "secret": "", "text": "", "word": "[] ", "zero": 0});
     let masks = json!({"after_unknown": {"arn": true, "policy": true}, "after_sensitive": {"secret": true}});
     let mut with_secret = values.clone();
     with_secret["secret"] = "a-secret-value".into();
     let created = group(row("aws_sqs_queue", &["create"], Value::Null, with_secret, masks));
-    assert_eq!(paths(&created), ["blocks", "off", "policy", "secret", "word", "zero"]);
-    assert_eq!(created.folded.text().unwrap(), "empty: list, map, text; known after apply: arn");
+    assert_eq!(paths(&created), ["blocks", "map", "off", "policy", "secret", "word", "zero"]);
+    assert_eq!(created.folded.text().unwrap(), "known after apply: arn");
 
     let destroyed = group(row("x", &["delete"], values.clone(), Value::Null, json!({})));
-    assert_eq!(paths(&destroyed), ["blocks", "off", "word", "zero"]);
-    assert_eq!(destroyed.folded.text().unwrap(), "empty: list, map, secret, text");
+    assert_eq!(paths(&destroyed), ["blocks", "map", "off", "word", "zero"]);
+    assert_eq!((destroyed.folded.text(), destroyed.unchanged), (None, 3));
 
     let (before, after) = (json!({"a": "x", "b": "", "c": null}), json!({"a": "", "b": "x", "c": []}));
     for actions in [&["update"][..], &REPLACE] {
         let changed = group(row("x", actions, before.clone(), after.clone(), json!({})));
-        assert_eq!((paths(&changed), changed.folded.text()), (vec!["a", "b", "c"], None));
+        assert_eq!((paths(&changed), changed.folded.text()), (vec!["a", "b"], None));
     }
+    // Otherwise the update would have no line.
+    assert_eq!(paths(&group(row("x", &["update"], json!({"c": null}), json!({"c": []}), json!({})))), ["c"]);
+}
+
+#[test]
+fn a_block_loses_its_empty_fields_and_a_map_or_a_document_does_not() {
+    let rule =
+        json!({"action": [{"allow": [], "block": [{"response": []}]}], "label": "", "limit": null, "everyone": {}});
+    let policy = |statements: Value| json!({"Statement": statements}).to_string();
+    let before = json!({"rule": [], "variables": {"A": "1"}, "policy": policy(json!([]))});
+    let after = json!({"rule": [rule], "variables": {"A": "1", "B": ""}, "policy": policy(json!([{"NotAction": []}]))});
+    let lines = group(row("x", &["update"], before, after, json!({}))).lines;
+    let shown = Vec::from_iter(lines.iter().map(|line| (line.path.as_str(), line.content.clone())));
+    let value = |text: &str| plangate_overview::Content::Value(text.to_owned());
+    assert_eq!(
+        shown,
+        [
+            ("policy.Statement[0]", value("{NotAction: []}")),
+            ("rule[0]", value("{action: [{block: [{}]}], everyone: {}}")),
+            ("variables.B", value("\"\"")),
+        ]
+    );
 }
 
 #[test]
@@ -150,7 +172,7 @@ fn an_unknown_value_with_a_finding_keeps_its_line() {
 }
 
 #[test]
-fn every_attribute_of_a_real_creation_or_deletion_has_a_line_or_is_named() {
+fn every_attribute_of_a_real_creation_or_deletion_has_a_line_unless_it_is_empty_or_named() {
     let mut folded = 0;
     for path in real_plans() {
         let bytes = std::fs::read(&path).unwrap();
@@ -177,7 +199,7 @@ fn every_attribute_of_a_real_creation_or_deletion_has_a_line_or_is_named() {
                 }
                 let is_empty = [json!(""), json!([])].contains(&side["known"]);
                 let is_named = match side.get("known") {
-                    Some(_) => is_empty && group.folded.empty.contains(path),
+                    Some(_) => is_empty,
                     None => group.folded.unknown.contains(path),
                 };
                 assert_ne!(is_named, shown.contains(&path), "{}: {path}", member.address);

@@ -35,12 +35,13 @@ pub(super) fn grant_sentence(grant: &Statement, former: &[&Statement], holder: &
     let [who, main_caller] = LENGTHS.map(|max| principals(grant, reach, max));
     let subject = oidc_subject(grant, predecessor).filter(|_| reach != Some(Grade::Public));
     let gone = removed_conditions(grant, predecessor);
-    let (main_caller, limit) = match (subject, new_accounts(grant, predecessor, own)) {
-        (subject, _) if !gone.is_empty() => (subject.unwrap_or(main_caller), ", with a condition removed".to_owned()),
-        (Some(subject), _) => (subject, String::new()),
-        (None, Some(accounts)) => (accounts, format!(", through {main_caller}")),
-        (None, None) => (main_caller, brief_conditions(grant).to_owned()),
+    let subject = subject.or_else(|| service_of_new_accounts(grant, predecessor, own));
+    let limit = match subject {
+        _ if !gone.is_empty() => ", with a condition removed",
+        Some(_) => "",
+        None => brief_conditions(grant),
     };
+    let main_caller = subject.unwrap_or(main_caller);
 
     let mut sentence = if grant.principals == NameSet::Unnamed {
         say!("gains", "{holder} gains {actions}{resources}", holder, actions, resources)
@@ -192,18 +193,20 @@ fn oidc_subject(grant: &Statement, predecessor: Option<&Statement>) -> Option<St
 }
 
 /// A service acts for whoever its conditions name, so the news is each further account there.
-fn new_accounts(grant: &Statement, predecessor: Option<&Statement>, own: &[&str]) -> Option<String> {
+fn service_of_new_accounts(grant: &Statement, predecessor: Option<&Statement>, own: &[&str]) -> Option<String> {
     fn accounts(statement: &Statement) -> impl Iterator<Item = &str> {
-        let owners = statement.conditions.iter().filter_map(|condition| condition.accounts()).flatten();
-        owners.filter(|owner| owner.len() == 12 && owner.bytes().all(|byte| byte.is_ascii_digit()))
+        statement.conditions.iter().filter_map(|condition| condition.accounts()).flatten()
     }
-    let is_service = matches!(grant.named(), [Principal { kind: "Service", .. }]);
-    if !is_service || grant.reach(own) != Some(Grade::OtherAccount) {
+    let [Principal { kind: "Service", name, .. }] = grant.named() else { return None };
+    let is_id = |owner: &&str| owner.len() == 12 && owner.bytes().all(|byte| byte.is_ascii_digit());
+    let known = predecessor.into_iter().flat_map(accounts).chain(own.iter().copied());
+    let known = BTreeSet::from_iter(known.filter(is_id));
+    let new = BTreeSet::from_iter(accounts(grant).filter(|account| is_id(account) && !known.contains(account)));
+    // If no account is known, the new one is probably the plan's own.
+    if known.is_empty() || grant.reach(own) != Some(Grade::OtherAccount) {
         return None;
     }
-    let known = BTreeSet::from_iter(predecessor.into_iter().flat_map(accounts).chain(own.iter().copied()));
-    let new = BTreeSet::from_iter(accounts(grant).filter(|account| !known.contains(account)));
-    Some(and_more(&format!("account {}", new.first()?), new.len() - 1))
+    Some(and_more(&format!("{} of account {}", code(name), new.first()?), new.len() - 1))
 }
 
 const fn brief_conditions(statement: &Statement) -> &'static str {

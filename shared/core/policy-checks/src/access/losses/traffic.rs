@@ -96,7 +96,8 @@ impl Holder {
             rule.allows && !has.covers(rule, budget) && !matches!(&rule.peer, Peer::Named(id) if is_destroyed(id))
         };
 
-        let whole = RuleList { before, after, name: "", is_outgoing: self.is_outgoing, is_acl: self.kind == ListKind::Acl };
+        let whole =
+            RuleList { before, after, name: "", is_outgoing: self.is_outgoing, is_acl: self.kind == ListKind::Acl };
         let moves = match self.kind {
             // Better words must not use up the steps on which findings depend.
             ListKind::Group if !self.id.is_empty() => moved_ports::headlines(&whole, &self.id, &budget.another()),

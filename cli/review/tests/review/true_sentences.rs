@@ -1,0 +1,251 @@
+//! Changes about which a review has said something false, or has missed the news. Each stands beside one that differs.
+
+use serde_json::{Value, json};
+
+use crate::project::{Project, SECRET, create, plan, row};
+use crate::summary::{first_screens, group, unchanged, update, with};
+
+fn replaced(address: &str, before: &Value, changes: &Value) -> Value {
+    with(update(address, before, changes), "actions", json!(["delete", "create"]))
+}
+
+fn summary(plan: &Value) -> Vec<String> {
+    serde_json::from_value(Project::with_plan(plan).json("plan.json")["plans"][0]["summary"].take()).unwrap()
+}
+
+fn connection(action: &str, port: u16) -> [Value; 2] {
+    [("egress", "sg-04", "sg-07"), ("ingress", "sg-07", "sg-04")].map(|(direction, own, peer)| {
+        let rule = json!({
+            "security_group_id": own, "referenced_security_group_id": peer, "ip_protocol": "tcp", "from_port": port, "to_port": port,
+        });
+        let address = format!("aws_vpc_security_group_{direction}_rule.p{port}");
+        if action == "create" { create(&address, &rule) } else { row(&address, action, &rule, &Value::Null) }
+    })
+}
+
+fn connections(changes: &[(&str, u16)]) -> Vec<Value> {
+    let rules = changes.iter().flat_map(|(action, port)| connection(action, *port));
+    [group("jobs", "jobs"), group("matcher", "matcher")].into_iter().chain(rules).collect()
+}
+
+fn topic_policy(accounts: &[&str]) -> Value {
+    let statement = json!({
+        "Effect": "Allow", "Action": "SNS:Publish", "Resource": "*", "Principal": { "Service": "cloudwatch.amazonaws.com" },
+        "Condition": { "StringEquals": { "aws:SourceAccount": accounts } },
+    });
+    json!({ "arn": "arn:aws:sns:eu-west-1:111122223333:alerts", "policy": json!({ "Statement": [statement] }).to_string() })
+}
+
+#[test]
+fn each_object_has_its_true_name_and_its_news() {
+    let volume = |name: &str, zone: &str| json!({ "availability_zone": zone, "tags": { "Name": name } });
+    let record = json!({ "zone_id": "Z1", "name": "hub", "type": "CNAME", "records": ["sites.example.net"] });
+    let selection =
+        json!({ "tagStatus": "tagged", "tagPatternList": ["*"], "countType": "imageCountMoreThan", "countNumber": 1 });
+    let lifecycle =
+        json!({ "repository": "forge", "policy": json!({ "rules": [{ "selection": selection }] }).to_string() });
+    let image = |image: &str| json!({ "family": "web", "container_definitions": json!([{ "name": "web", "image": image }]).to_string() });
+    insta::assert_snapshot!(first_screens(vec![
+        (
+            "a volume with another tag",
+            vec![replaced("aws_ebs_volume.a", &volume("ledger", "a"), &volume("scratch", "b"))]
+        ),
+        ("a record", vec![create("aws_route53_record.a", &record)]),
+        ("a task", vec![create("aws_ecs_task_definition.a", &image("acme/web:1.4"))]),
+        (
+            "a public repository",
+            vec![
+                create("aws_ecr_repository.a", &json!({ "name": "team/base" })),
+                create("aws_ecrpublic_repository.a", &json!({ "repository_name": "base" })),
+            ],
+        ),
+        ("a moved port", connections(&[("delete", 443), ("create", 8000)])),
+        ("a closed port", connections(&[("delete", 443)])),
+        ("two ports for one", connections(&[("delete", 443), ("create", 8000), ("create", 8001)])),
+        (
+            "a further account",
+            vec![update(
+                "aws_sns_topic_policy.a",
+                &topic_policy(&["111122223333"]),
+                &topic_policy(&["111122223333", "444455556666"])
+            )],
+        ),
+        ("a first limit of images", vec![create("aws_ecr_lifecycle_policy.a", &lifecycle)]),
+    ]));
+}
+
+#[test]
+fn a_moved_port_has_one_headline_and_keeps_its_findings() {
+    let project = Project::with_plan(&plan(connections(&[("delete", 443), ("create", 8000)])));
+    let printed = project.review("plan.json --markdown --fail-on high");
+    let rows = printed.out.lines().filter(|line| line.starts_with(['🟠', '🟡'])).count();
+    assert_eq!((printed.code, rows), (3, 1));
+    let review = project.json("plan.json");
+    assert_eq!((&review["severities"]["high"], &review["severities"]["medium"]), (&json!(2), &json!(2)));
+}
+
+#[test]
+fn a_summary_has_six_lines_and_a_count_and_begins_with_each_destruction() {
+    let kinds =
+        ["aws_sqs_queue", "aws_sns_topic", "aws_iam_role", "aws_iam_user", "aws_ecs_cluster", "aws_dynamodb_table"];
+    for destroyed in 0..=kinds.len() {
+        let gone = kinds
+            .iter()
+            .take(destroyed)
+            .map(|kind| row(&format!("{kind}.old"), "delete", &json!({ "name": kind }), &Value::Null));
+        let changed = (0..8).map(|at| {
+            update(&format!("aws_lb.n{at}"), &json!({ "name": format!("n{at}") }), &json!({ format!("field{at}"): 1 }))
+        });
+        let added = kinds.map(|kind| create(&format!("{kind}.new"), &json!({ "name": "new" })));
+        let lines = summary(&plan(gone.chain(changed).chain(added)));
+
+        assert_eq!(lines.len(), 7, "{lines:#?}");
+        let first = lines[..destroyed.min(4)].concat();
+        assert!(kinds.iter().take(destroyed).all(|kind| first.contains(kind)), "{lines:#?}");
+    }
+}
+
+#[test]
+fn nothing_existing_changes_only_with_a_proof() {
+    let zone = |more: Value| {
+        let mut values = json!({ "name": "example.com" });
+        values.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
+        plan([create("aws_route53_zone.a", &values), unchanged("aws_sqs_queue.a", &json!({ "name": "orders" }))])
+    };
+    let output = |action: &str| {
+        let mut whole = zone(json!({}));
+        whole["output_changes"] = json!({ "queue_url": { "actions": [action], "before": "a", "after": "b" } });
+        whole
+    };
+    for (plan, is_proven) in [
+        (zone(json!({})), true),
+        (zone(json!({ "tags": { "Network": "vpc-61615539e51db8db9" }, "image": "ami-61615539e51db8db9" })), true),
+        (zone(json!({ "vpc": [{ "vpc_id": "vpc-61615539e51db8db9" }] })), false),
+        (zone(json!({ "source": "arn:aws:sqs:eu-west-1:111122223333:other" })), false),
+        (zone(json!({ "source": "orders" })), false),
+        (output("create"), true),
+        (output("update"), false),
+        (output("delete"), false),
+    ] {
+        assert_eq!(summary(&plan).concat().contains("Nothing existing"), is_proven, "{plan}");
+    }
+    assert!(["update", "delete"].iter().all(|action| summary(&output(action)).concat().contains("`queue_url`")));
+}
+
+/// The summary and the diff of a new revision, whose state has what ECS fills in.
+fn release(network_mode: &str, interval: u8, [old_url, new_url]: [&str; 2]) -> String {
+    let old = format!(
+        r#"[{{"cpu":0,"environment":[{{"name":"DB_URL","value":"{old_url}"}}],"essential":true,"image":"web:1","mountPoints":[],"name":"web",
+        "healthCheck":{{"command":["CMD"],"interval":{interval},"retries":3,"timeout":5}},
+        "portMappings":[{{"containerPort":8080,"hostPort":8080,"protocol":"tcp"}}]}}]"#
+    );
+    let new = format!(
+        r#"[{{"environment":[{{"name":"DB_URL","value":"{new_url}"}}],"healthCheck":{{"command":["CMD"]}},"image":"web:2","name":"web",
+        "portMappings":[{{"containerPort":8080}}]}}]"#
+    );
+    let before = json!({ "family": "web", "network_mode": network_mode, "container_definitions": old });
+    let task = replaced("aws_ecs_task_definition.a", &before, &json!({ "container_definitions": new }));
+    Project::with_plan(&plan([task])).review("plan.json").out
+}
+
+#[test]
+fn what_ecs_fills_in_and_another_spelling_are_no_changes() {
+    let url = |password: &str, and: &str| format!("postgres://shop:{password}@db.example/shop?ssl=on{and}pool=5");
+    let [stored, written, rotated] = [url(SECRET, "&"), url(SECRET, "\\u0026"), url("maple9-saucer", "\\u0026")];
+    let named = |out: String| {
+        let fields = [
+            "image",
+            "cpu",
+            "essential",
+            "mountPoints",
+            "interval",
+            "retries",
+            "hostPort",
+            "protocol",
+            "DB_URL",
+            "new sensitive",
+        ];
+        Vec::from_iter(fields.into_iter().filter(|field| out.contains(field)))
+    };
+
+    assert_eq!(named(release("awsvpc", 30, ["a&b", "a\\u0026b"])), ["image"]);
+    assert_eq!(named(release("awsvpc", 30, [&stored, &written])), ["image"]);
+    assert_eq!(named(release("awsvpc", 30, [&stored, &rotated])), ["image", "DB_URL", "new sensitive"]);
+    assert_eq!(named(release("awsvpc", 10, ["a", "a"])), ["image", "interval"]);
+    // A task on a bridge gets any port of its host instead.
+    assert_eq!(named(release("bridge", 30, ["a", "a"])), ["image", "hostPort"]);
+}
+
+#[test]
+fn a_new_mark_is_no_change() {
+    let variables =
+        |mailer: &str| json!({ "environment": [{ "variables": { "GEOCODER": SECRET, "MAILER": mailer } }] });
+    let marks = json!({ "environment": [{ "variables": { "GEOCODER": true, "MAILER": true } }] });
+    let function = update("aws_lambda_function.a", &variables("birch3-ladle"), &variables("cedar5-spoon"));
+    let text = summary(&plan([with(function, "after_sensitive", marks)])).concat();
+    assert!(text.contains("MAILER") && !text.contains("GEOCODER"), "{text}");
+}
+
+#[test]
+fn an_unknown_value_passes_only_in_a_new_rule_that_can_only_block() {
+    let rule = |name: &str, action: &str, arn: Value| json!({ "name": name, "action": [{ action: [{}] }], "statement": [{ "ip_set_reference_statement": [{ "arn": arn }] }] });
+    let old = rule("old", "block", json!("a"));
+    for (rules, code) in [
+        (vec![rule("new", "block", Value::Null), old.clone()], 0),
+        (vec![rule("new", "allow", Value::Null), old.clone()], 3),
+        (vec![rule("old", "block", Value::Null)], 3),
+        (vec![rule("renamed", "block", Value::Null)], 3),
+    ] {
+        let firewall = update("aws_wafv2_web_acl.a", &json!({ "rule": [old] }), &json!({ "rule": rules }));
+        let unknown = json!({ "rule": [{ "statement": [{ "ip_set_reference_statement": [{ "arn": true }] }] }] });
+        let printed =
+            Project::with_plan(&plan([with(firewall, "after_unknown", unknown)])).review("plan.json --fail-on high");
+        assert_eq!(printed.code, code, "{}", printed.out);
+    }
+}
+
+#[test]
+fn a_wildcard_is_high_only_if_it_matches_an_action_that_reads_data() {
+    // `cloudwatch:GetRecords` fetches logs, and `cloudwatch:GetSpaceCredentials` credentials.
+    for (action, severity) in [
+        ("cloudwatch:GetMetric*", "medium"),
+        ("cloudwatch:List*", "medium"),
+        ("route53:Get*", "medium"),
+        ("cloudwatch:Get*", "high"),
+        ("logs:Get*", "high"),
+    ] {
+        let policy = json!({ "Statement": [{ "Effect": "Allow", "Action": action, "Resource": "*" }] });
+        let review =
+            Project::with_plan(&plan([create("aws_iam_policy.a", &json!({ "policy": policy.to_string() }))])).json("-");
+        assert_eq!(review["findings"][0]["severity"], severity, "{action}");
+    }
+}
+
+#[test]
+fn the_roles_of_google_are_lost_only_in_an_object_that_exists() {
+    let binding = create(
+        "google_storage_bucket_iam_binding.a",
+        &json!({ "bucket": "files", "role": "roles/viewer", "members": [] }),
+    );
+    let of_unknown = with(
+        create("google_service_account_iam_policy.a", &json!({})),
+        "after_unknown",
+        json!({ "service_account_id": true }),
+    );
+    let bucket = |name: &str| create("google_storage_bucket.a", &json!({ "name": name }));
+    for (rows, is_lost) in [
+        (vec![binding.clone()], true),
+        (vec![binding.clone(), bucket("other")], true),
+        (vec![binding, bucket("files")], false),
+        (vec![of_unknown.clone()], true),
+        (vec![of_unknown, create("google_service_account.a", &json!({}))], false),
+        (vec![create("google_project_iam_policy.a", &json!({ "project": "shop" }))], true),
+        (vec![create("google_project_iam_member.a", &json!({ "project": "shop" }))], false),
+    ] {
+        let findings = Project::with_plan(&plan(rows)).json("-")["findings"].take();
+        let is_loss = |one: &Value| {
+            one["severity"] == "high" && one["reasons"].as_array().unwrap().contains(&json!("access-lost"))
+        };
+        assert_eq!(findings.as_array().unwrap().iter().any(is_loss), is_lost, "{findings}");
+    }
+}
