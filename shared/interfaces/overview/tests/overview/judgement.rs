@@ -54,6 +54,18 @@ fn read(planned: &PlannedRun, stored: &Value, is_for_signer: bool) -> Judgement 
 }
 
 #[test]
+fn the_summary_that_release_0_8_has_stored_keeps_its_sentences() {
+    let planned = planned(&[open_ssh()]);
+    let mut json = stored(&planned, planned.run.findings());
+    let written = json.as_object_mut().unwrap().remove("summary").unwrap();
+    assert_eq!(written[1].as_array().unwrap().len(), 1);
+
+    json["what_changes"] = json!(["Destroys a. Replaces b.", "", "Adds c."]);
+    let judgement = read(&planned, &json, false);
+    assert_eq!(Vec::from_iter(judgement.what_changes.lines()), ["Destroys a. Replaces b.", "Adds c."]);
+}
+
+#[test]
 fn each_resource_counts_once_and_a_late_finding_is_added() {
     let mut leftover = resource("acme_disk.a", &["delete"], json!({ "size": 1 }), Value::Null);
     leftover["deposed"] = json!("0a1b2c3d");

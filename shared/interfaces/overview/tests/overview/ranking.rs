@@ -150,7 +150,7 @@ fn a_block_loses_its_empty_fields_and_a_map_or_a_document_does_not() {
     let after = json!({"rule": [rule], "variables": {"A": "1", "B": ""}, "policy": policy(json!([{"NotAction": []}]))});
     let lines = group(row("x", &["update"], before, after, json!({}))).lines;
     let shown = Vec::from_iter(lines.iter().map(|line| (line.path.as_str(), line.content.clone())));
-    let value = |text: &str| plangate_overview::Content::Value(text.to_owned());
+    let value = |text: &str| Content::Value(text.to_owned());
     assert_eq!(
         shown,
         [
