@@ -95,7 +95,9 @@ fn estimate_with_gaps(workspace: Workspace<'_, '_>, prices: &Prices) -> (CostEst
     }
     estimate.is_notable |= estimate.monthly_usd.is_some_and(|sum| sum != Usd::ZERO);
     estimate.may_cost_more = !unpriced.is_empty() || estimate.depends_on_use > 0;
-    estimate.monthly_usd = CostEstimate::total([&estimate]);
+    if CostEstimate::total([&estimate]).is_none() {
+        estimate.withheld_usd = estimate.monthly_usd.take();
+    }
     estimate.sort_items();
     (estimate, unpriced)
 }

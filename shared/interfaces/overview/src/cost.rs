@@ -24,7 +24,7 @@ pub(crate) fn to_fact(estimates: &[(&str, &CostEstimate)]) -> Option<Fact> {
         let without =
             if left_out.is_empty() { String::new() } else { format!(", not counting {}", list_some(left_out, 3)) };
         parts.push(format!("{amount} USD a month at list prices{without}"));
-    } else if all().flat_map(|estimate| &estimate.items).any(|item| item.monthly_usd.is_some()) {
+    } else if all().any(|estimate| estimate.monthly_usd.or(estimate.withheld_usd).is_some()) {
         parts.push("may rise or fall".to_owned());
     }
     match all().map(|estimate| estimate.depends_on_use).sum() {

@@ -19,6 +19,9 @@ pub struct CostEstimate {
     pub prices_are_old: bool,
     /// The sum of the items, as [`Self::total`] gives it.
     pub monthly_usd: Option<Usd>,
+    /// A saving that is not shown, because the rest of the plan may outweigh it. The sum of several plans needs it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub withheld_usd: Option<Usd>,
     /// Whether something that the plan adds or changes is not priced, or newly charged by use.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub may_cost_more: bool,
@@ -50,6 +53,7 @@ impl CostEstimate {
             prices_date: prices.day(),
             prices_are_old: prices.is_old,
             monthly_usd: None,
+            withheld_usd: None,
             may_cost_more: false,
             depends_on_use: 0,
             not_priced: 0,
@@ -61,9 +65,7 @@ impl CostEstimate {
 
     /// Sums estimates. `None` without any amount, and for a saving that the rest of the change may outweigh.
     pub fn total<'e>(all: impl IntoIterator<Item = &'e Self> + Clone) -> Option<Usd> {
-        // An estimate that withholds its saving still has the items.
-        let amount = |one: &Self| one.monthly_usd.or_else(|| Usd::sum(one.items.iter().map(|item| item.monthly_usd)));
-        let sum = Usd::sum(all.clone().into_iter().map(amount))?;
+        let sum = Usd::sum(all.clone().into_iter().map(|one| one.monthly_usd.or(one.withheld_usd)))?;
         let is_doubtful = sum < Usd::ZERO && all.into_iter().any(|one| one.may_cost_more);
         if is_doubtful { None } else { Some(sum) }
     }
