@@ -13,6 +13,17 @@ fn summary(plan: &Value) -> Vec<String> {
     serde_json::from_value(Project::with_plan(plan).json("plan.json")["plans"][0]["summary"].take()).unwrap()
 }
 
+/// Without its configuration, a resource with an unmarked secret is redacted as a whole.
+fn with_configuration(row: Value) -> Project {
+    let (address, kind) = (row["address"].clone(), row["type"].as_str().unwrap().to_owned());
+    let mut whole = plan([row]);
+    let block = json!({ "address": address, "mode": "managed", "type": kind, "name": "a", "expressions": {} });
+    whole["configuration"] = json!({ "root_module": { "resources": [block] } });
+    let project = Project::with_plan(&whole);
+    project.write("main.tf", format!("resource {kind} a {{}}"));
+    project
+}
+
 fn connection(action: &str, port: u16) -> [Value; 2] {
     [("egress", "sg-04", "sg-07"), ("ingress", "sg-07", "sg-04")].map(|(direction, own, peer)| {
         let rule = json!({
@@ -145,7 +156,7 @@ fn release(network_mode: &str, interval: u8, [old_url, new_url]: [&str; 2]) -> S
     );
     let before = json!({ "family": "web", "network_mode": network_mode, "container_definitions": old });
     let task = replaced("aws_ecs_task_definition.a", &before, &json!({ "container_definitions": new }));
-    Project::with_plan(&plan([task])).review("plan.json").out
+    with_configuration(task).review("plan.json --configuration .").out
 }
 
 #[test]
@@ -178,11 +189,12 @@ fn what_ecs_fills_in_and_another_spelling_are_no_changes() {
 
 #[test]
 fn a_new_mark_is_no_change() {
-    let variables =
-        |mailer: &str| json!({ "environment": [{ "variables": { "GEOCODER": SECRET, "MAILER": mailer } }] });
+    let variables = |mailer: &str| json!({ "environment": [{ "variables": { "GEOCODER": SECRET, "MAILER": mailer, "STAGE": "live" } }] });
     let marks = json!({ "environment": [{ "variables": { "GEOCODER": true, "MAILER": true } }] });
     let function = update("aws_lambda_function.a", &variables("birch3-ladle"), &variables("cedar5-spoon"));
-    let text = summary(&plan([with(function, "after_sensitive", marks)])).concat();
+    let unmarked = with(function, "before_sensitive", json!({ "environment": [{ "variables": {} }] }));
+    let review = with_configuration(with(unmarked, "after_sensitive", marks)).json("plan.json --configuration .");
+    let text = review["plans"][0]["summary"].to_string();
     assert!(text.contains("MAILER") && !text.contains("GEOCODER"), "{text}");
 }
 
@@ -197,7 +209,9 @@ fn an_unknown_value_passes_only_in_a_new_rule_that_can_only_block() {
         (vec![rule("renamed", "block", Value::Null)], 3),
     ] {
         let firewall = update("aws_wafv2_web_acl.a", &json!({ "rule": [old] }), &json!({ "rule": rules }));
-        let unknown = json!({ "rule": [{ "statement": [{ "ip_set_reference_statement": [{ "arn": true }] }] }] });
+        let mut unknown = vec![json!({}); rules.len()];
+        unknown[0] = json!({ "statement": [{ "ip_set_reference_statement": [{ "arn": true }] }] });
+        let unknown = json!({ "rule": unknown });
         let printed =
             Project::with_plan(&plan([with(firewall, "after_unknown", unknown)])).review("plan.json --fail-on high");
         assert_eq!(printed.code, code, "{}", printed.out);
@@ -242,7 +256,7 @@ fn the_roles_of_google_are_lost_only_in_an_object_that_exists() {
         (vec![create("google_project_iam_policy.a", &json!({ "project": "shop" }))], true),
         (vec![create("google_project_iam_member.a", &json!({ "project": "shop" }))], false),
     ] {
-        let findings = Project::with_plan(&plan(rows)).json("-")["findings"].take();
+        let findings = Project::with_plan(&plan(rows)).json("-")["plans"][0]["findings"].take();
         let is_loss = |one: &Value| {
             one["severity"] == "high" && one["reasons"].as_array().unwrap().contains(&json!("access-lost"))
         };

@@ -289,7 +289,7 @@ fn each_surface_names_the_gravity_and_the_folded_paths_and_has_the_settings_belo
         for word in ["critical", "port 22 opens", "low", "(12) is over", "threshold of 10"] {
             rest = rest.split_once(word).unwrap_or_else(|| panic!("{surface}: no `{word}` in\n{text}")).1;
         }
-        assert!(text.contains("empty: description; known after apply: id"), "{surface}: {text}");
+        assert!(text.contains("known after apply: id") && !text.contains("description"), "{surface}: {text}");
         assert!(!text.contains("12 created"), "{surface}: {text}");
         let (first, details) = text.split_once("threshold of 10").unwrap();
         assert!(!first.contains("access_widening"), "{surface}: {text}");

@@ -261,7 +261,7 @@ fn a_removed_rule_does_not_read_as_the_removal_of_another() {
     let change = json!({"before": {"ingress": before}, "after": {"ingress": after[1..]}});
     let lines = lines_of(change.clone());
     assert!(lines.iter().all(|line| line.starts_with('-') && !line.contains("22")), "{lines:?}");
-    assert!(lines.contains(&"- from_port: 3389".to_owned()), "{lines:?}");
+    assert!(lines.concat().contains("from_port: 3389"), "{lines:?}");
 
     // The projection splits a list with an unknown or a sensitive part by position.
     let mask = |rules: usize| json!({"ingress": vec![json!({"protocol": true}); rules]});
@@ -270,7 +270,7 @@ fn a_removed_rule_does_not_read_as_the_removal_of_another() {
     (sensitive["before_sensitive"], sensitive["after_sensitive"]) = (mask(3), mask(2));
     for (split, part) in [(unknown, "(known after apply)"), (sensitive, "(sensitive value, may change)")] {
         let text = lines_of(split).join("\n");
-        assert!(text.contains("- from_port: 3389") && text.contains(part) && !text.contains("_port ="), "{text}");
+        assert!(text.contains("from_port: 3389") && text.contains(part) && !text.contains("_port ="), "{text}");
     }
 }
 

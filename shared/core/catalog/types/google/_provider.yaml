@@ -85,6 +85,6 @@ harms:
   - {types: [google_*_iam_policy], reason: access-lost, subject: "{} removes all bindings that it does not list", change: created}
   - {types: [google_*_iam_binding], reason: access-lost, subject: "{} takes its role from all members that it does not list", change: created}
   - {types: [google_*_iam_policy], reason: access-lost, subject: "{} takes a role from a member", severity: medium, change: {loses: [members]},
-     paths: [.policy_data]}
+     keys: [.policy_data.bindings]}
   - {types: [google_*_iam_binding], reason: access-lost, subject: "{} takes its role from a member", severity: medium, change: {loses: []},
      paths: [.members]}

@@ -119,11 +119,6 @@ kubernetes_network_policy_v1:
     - {may_be: any, text: "Adds a network policy[ for {spec.policy_types} traffic]"}
   harms:
     - {reason: access-lost, subject: "{} admits less traffic", change: fewer, paths: [spec.ingress, spec.egress, ingress.from, egress.to]}
-  constraints:
-    - {id: denies-ingress, reason: access-lost, text: "it allows no ingress for any pod",
-       if: {spec.pod_selector.match_labels: unset, spec.pod_selector.match_expressions: unset, spec.ingress: unset, spec.policy_types: Ingress}}
-    - {id: denies-egress, reason: access-lost, text: "it allows no egress for any pod",
-       if: {spec.pod_selector.match_labels: unset, spec.pod_selector.match_expressions: unset, spec.egress: unset, spec.policy_types: Egress}}
 
 kubernetes_node_taint: {access: none}
 

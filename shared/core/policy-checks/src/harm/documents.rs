@@ -32,6 +32,7 @@ pub(super) fn parse<'v>(change: Change<'v>, path: &[&str], sides: [&'v Value<'v>
 
     let parsed = match (change.kind, path) {
         (_, [name]) if CONTAINERS.contains(name) => both(|side| side.text().and_then(Value::of_document)),
+        (_, ["policy_data"]) => both(|side| side.text().and_then(Value::of_document)),
         ("helm_release", ["values"]) => both(helm_values).map(|[old, new]| [old, with_settings(new, change.after)]),
         ("aws_eks_addon", ["configuration_values"]) => both(helm_values),
         ("kubectl_manifest", ["yaml_body" | "yaml_body_parsed"]) => both(|side| yaml::parse(side.text()?)?.pop()),

@@ -265,6 +265,7 @@ impl<'a> Effects<'a> {
         let path = attribute.or(record.path.clone());
         let cause = match actions {
             // What will break must not end as a detail of what changes.
+            _ if matches!(record.detail(), Some(Detail::Breaks(_))) => None,
             _ if reason.is_some_and(|reason| {
                 reason.is_breakage() || matches!(reason, FindingCode::NextPlanFails | FindingCode::ReadDenied)
             }) =>
