@@ -155,7 +155,9 @@ class Judge:
             unmatched = [pattern for pattern, kinds in matched.items() if not kinds and pattern not in BUILT_IN_TYPES]
             yield from (f"{pattern.place}: no type matches {pattern}" for pattern in unmatched)
             kinds = tuple(kind for kinds in matched.values() for kind in kinds) if matched else own
-            uses += [(kinds, *use) for use in paths_of_rule(rule)]
+            for word, path in paths_of_rule(rule):
+                is_read_by_term = len(kinds) == 1 and word in rule.get("described_by", [])
+                uses.append((kinds, word, self.described_part(kinds[0], path) if is_read_by_term else path))
         yield from self.check_paths(uses, shared.get("former_attributes", []) + shared.get("foreign_attributes", []))
 
     def problems(self, catalog: Catalog) -> list[str]:

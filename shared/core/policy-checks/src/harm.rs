@@ -6,6 +6,7 @@ mod documents;
 mod expiry;
 mod google_roles;
 mod images;
+mod loss;
 mod quantity;
 mod sentences;
 mod table;
@@ -25,8 +26,8 @@ use plangate_secrets::RedactionPolicy;
 
 use crate::access::StepBudget;
 use crate::description::Description;
-use crate::harm::direction::Loss;
 use crate::harm::documents::Content;
+use crate::harm::loss::Loss;
 pub(crate) use crate::harm::table::Entries;
 use crate::reference_types::is_proven_to_fit;
 use crate::resolved_policies::ResolvedPolicies;

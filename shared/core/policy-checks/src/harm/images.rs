@@ -4,7 +4,7 @@ use plangate_plan::value::Value;
 
 use crate::access::StepBudget;
 use crate::description::codes;
-use crate::harm::direction::Loss;
+use crate::harm::loss::Loss;
 use crate::harm::quantity::{amount, number};
 
 /// The images that a rule selects.

@@ -5,7 +5,7 @@ use plangate_findings::{FindingCode, Severity, code};
 use plangate_plan::value::Value;
 
 use crate::description::{Description, OBJECT};
-use crate::harm::direction::Loss;
+use crate::harm::loss::Loss;
 use crate::sentence::{Sentence, say};
 use crate::sides::Change;
 
