@@ -27,7 +27,6 @@ pub use entry::Entry;
 pub(crate) use entry::{name_attributes, visible_text};
 pub(crate) use lifetimes::Lifetimes;
 pub use plangate_predictions::policy_document::KIND as POLICY_DOCUMENT;
-pub(crate) use policy_documents::proven;
 pub use supplement::IndexSupplement;
 
 /// Answers questions about the resources of one redacted plan.

@@ -7,7 +7,8 @@ use plangate_findings::code;
 use plangate_plan::value::Value;
 use plangate_redacted_plan::Attribute;
 
-use crate::index::{name_attributes, proven, visible_text};
+use crate::index::{name_attributes, visible_text};
+use crate::reference_types::proven;
 use crate::subject::Resource;
 
 /// The kind and the name of an object. Both are safe to print.

@@ -8,8 +8,8 @@ use plangate_redacted_plan::Attribute;
 use plangate_secrets::free_text::has_omission;
 use serde_json::Value as Json;
 
-use crate::index::{WorkspaceIndex, proven};
-use crate::reference_types::has_own_arn;
+use crate::index::WorkspaceIndex;
+use crate::reference_types::{has_own_arn, proven};
 
 /// A policy from `jsonencode` that has unknown parts.
 #[derive(Debug, Clone, PartialEq, Eq)]

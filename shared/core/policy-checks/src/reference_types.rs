@@ -6,6 +6,8 @@ use plangate_base::words::has_word;
 use plangate_catalog::{canonical, find};
 use plangate_plan::address::{is_managed, type_of_address};
 use plangate_plan::document::{PlanDocument, Reference, Referred, Row};
+use plangate_plan::value::Value;
+use plangate_redacted_plan::{Attribute, Origin, Proof};
 
 /// The last words of attributes, and the AWS types that they take although the type's name does not say so.
 const EXPECTED_TYPES: [(&str, &str); 21] = [
@@ -33,6 +35,11 @@ const EXPECTED_TYPES: [(&str, &str); 21] = [
 ];
 /// Attributes with these last words take no ARN of another type. Most others, such as `source_arn`, take many.
 const ONE_KIND_OF_ARN: [&str; 4] = ["permissions_boundary", "policy", "role", "security_group"];
+
+/// The origin of an attribute that is a reference alone.
+pub(crate) fn proven<'o>(attribute: &'o Attribute<Value<'_>>) -> Option<&'o Origin> {
+    attribute.origin.as_deref().filter(|origin| origin.proof == Proof::Alone)
+}
 
 /// The tables as a line of text, for the digest of the rule set.
 pub(crate) fn digest_line() -> String {

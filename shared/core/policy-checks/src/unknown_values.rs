@@ -15,9 +15,9 @@ use plangate_redacted_plan::{Attribute, Proof, RedactedPlanView, Shown};
 use crate::access::definitions::Definition;
 pub use crate::access::definitions::DefinitionKind;
 use crate::blocking_rules::BlockingRules;
-use crate::index::{WorkspaceIndex, proven};
+use crate::index::WorkspaceIndex;
 use crate::policy_preview::identifier_placeholders;
-use crate::reference_types::fits;
+use crate::reference_types::{fits, proven};
 use crate::subject::Resource;
 
 /// An attribute of a resource. Both texts come from the plan, and must be escaped for display.

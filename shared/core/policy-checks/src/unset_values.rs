@@ -11,9 +11,8 @@ use plangate_redacted_plan::{Attribute, RedactedPlan, Shown};
 use crate::access::PLACEMENT;
 use crate::access::definitions::{Definition, DefinitionKind};
 use crate::blocking_rules::BlockingRules;
-use crate::index::proven;
 use crate::object_name::ObjectName;
-use crate::reference_types::fits;
+use crate::reference_types::{fits, proven};
 use crate::sentence::Sentence;
 use crate::subject::Resource;
 

@@ -9,9 +9,10 @@ use plangate_plan::drift::is_same_policy;
 use plangate_plan::path;
 use plangate_plan::value::Value;
 use plangate_predictions::policy_document::{KIND, render};
-use plangate_redacted_plan::{Attribute, Origin, Proof, ResourceChange, Shown};
+use plangate_redacted_plan::{Attribute, ResourceChange, Shown};
 
 use super::WorkspaceIndex;
+use crate::reference_types::proven;
 use crate::subject::Resource;
 
 /// The attributes of the data source with the policy.
@@ -114,11 +115,6 @@ impl<'v, 'a> WorkspaceIndex<'v, 'a> {
         self.rendered.borrow_mut().insert(address.to_owned(), text.clone());
         text
     }
-}
-
-/// The origin of an attribute that is a reference alone.
-pub(crate) fn proven<'o>(attribute: &'o Attribute<Value<'_>>) -> Option<&'o Origin> {
-    attribute.origin.as_deref().filter(|origin| origin.proof == Proof::Alone)
 }
 
 fn former_text<'t>(attribute: &'t Attribute<Value<'_>>) -> Option<&'t str> {

@@ -16,7 +16,7 @@ use super::roles::{readable_roles, role_of};
 use crate::access::StepBudget;
 use crate::description::Description;
 use crate::index::WorkspaceIndex;
-use crate::index::proven;
+use crate::reference_types::proven;
 use crate::sentence::{Sentence, say};
 use crate::sides;
 use crate::subject::{Resource, Subjects};

@@ -19,7 +19,8 @@ use crate::access::step_budget::StepBudget;
 use crate::access::table::AttributeRule;
 use crate::access::{iam, table};
 use crate::description::Description;
-use crate::index::{WorkspaceIndex, proven};
+use crate::index::WorkspaceIndex;
+use crate::reference_types::proven;
 use crate::sides::Change;
 use crate::subject::Resource;
 

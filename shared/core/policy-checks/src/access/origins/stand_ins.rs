@@ -8,8 +8,7 @@ use plangate_redacted_plan::Attribute;
 
 use crate::access::iam::UNKNOWN_ACCOUNT;
 use crate::description::{Description, codes};
-use crate::index::proven;
-use crate::reference_types::has_own_arn;
+use crate::reference_types::{has_own_arn, proven};
 
 /// Each stand-in contains it.
 pub(super) const MARK: &str = "plangate-stand-in-";
