@@ -1,6 +1,7 @@
 """The examples that need no stack: the policies and rules of the guides, on recorded plans of the real AWS provider."""
 
 import json
+import re
 import shutil
 
 import pytest
@@ -32,7 +33,8 @@ def test_the_guides_judge_recorded_plans(tmp_path):
         return "".join(line for line in transcript.splitlines(keepends=True) if not line.startswith(("provider aws: ", "policy sha256:")))
 
     def findings(transcript):
-        return excerpt(transcript, "  (HIGH|MEDIUM) ", r" {14}\w")
+        without_summary = re.sub(r"(?m)^  summary .*\n( {14}.*\n)*", "", transcript)
+        return excerpt(without_summary, "  (HIGH|MEDIUM) ", r" {14}\w")
 
     shutil.copytree(ROOT / "examples", tmp_path / "checkout/examples")
     checkout = Terminal(tmp_path / "checkout")
