@@ -84,7 +84,7 @@ def test_updates_and_passed_roles_are_predicted_for_five_kinds_of_role(newcomer,
     iam.create_instance_profile(InstanceProfileName="app")
     iam.add_role_to_instance_profile(InstanceProfileName="app", RoleName="app")
     newcomer.stack.client("ec2").create_launch_template(LaunchTemplateName="app", LaunchTemplateData={"ImageId": "ami-12c6146b", "InstanceType": "t3.micro"})
-    newcomer.add(folder)
+    newcomer.add(folder, reads=("arn:aws:dynamodb:eu-central-1:*:table/orders", "arn:aws:s3:::denials-files/*"))
     resources = denials.EXISTING
     (folder / "main.tf.json").write_text(denials.to_json(resources))
     newcomer.approve(newcomer.propose(folder))

@@ -7,7 +7,7 @@
 //! ```
 //!
 //! Nothing here sees a redacted value, so no finding can reveal one. Whatever is not known leads to no finding: the other checks
-//! report such values.
+//! report such values. Only a lock-out has no other check.
 
 pub(crate) mod clauses;
 mod constraints;

@@ -128,7 +128,7 @@ impl<'m, 'd> Estimator<'_, 'm, 'd> {
             return object.is_changed();
         }
         let harmless = plangate_catalog::common().map_or(&[][..], |rules| &rules.access_rules.harmless);
-        changed_attributes(object).iter().any(|name| !harmless.contains(name))
+        object.changed_attributes().iter().any(|name| !harmless.contains(name))
     }
 
     /// Unchanged resources count too, because a launch template or a task definition can change their size.
@@ -200,7 +200,7 @@ impl<'m, 'd> Estimator<'_, 'm, 'd> {
         let former = self.workspace.values(object, Side::Before);
         let outdated = match rule.alternatives.as_ref().filter(|_| object.exists(Side::Before)) {
             Some([one, other]) => {
-                let changed = changed_attributes(object);
+                let changed = object.changed_attributes();
                 let changes = |names: &[String]| names.iter().any(|name| changed.contains(name));
                 match (changes(one), changes(other)) {
                     (true, false) => other.as_slice(),
@@ -211,7 +211,7 @@ impl<'m, 'd> Estimator<'_, 'm, 'd> {
             None => &[],
         };
 
-        let changed = former.has_redacted().then(|| changed_attributes(object));
+        let changed = former.has_redacted().then(|| object.changed_attributes());
         if let Value::Object(fields) = &mut values {
             for (name, value) in fields {
                 if outdated.iter().any(|one| one == name) {
@@ -245,13 +245,4 @@ impl<'m, 'd> Estimator<'_, 'm, 'd> {
 fn is_added(object: &Object<'_, '_>) -> bool {
     let actions = &object.row.actions;
     *actions == Actions::Create || (actions.replaces() && actions.forgets())
-}
-
-/// The redacted plan shows these too, even where it does not show their values.
-fn changed_attributes(object: &Object<'_, '_>) -> Vec<String> {
-    let change = object.row.change();
-    let (before, after) = (change.before.unwrap_or(Value::Null), change.after.unwrap_or(Value::Null));
-    let unknown =
-        change.after_unknown.keys().iter().filter(|(_, mask)| !mask.is_clear()).map(|(name, _)| name.as_ref());
-    before.differing(&after).into_iter().chain(unknown).map(str::to_owned).collect()
 }

@@ -43,8 +43,10 @@ pub(super) fn check(workspace: &Workspace<'_, '_>, budget: &StepBudget) -> Vec<F
             }
             let sides = workspace.read(object, |name| attributes.contains(name));
             let is_same = matches!(&sides, [before, after] if before == after);
-            for constraint in constraints.iter().filter(|one| !is_same || reads_changed(one)) {
-                findings.extend(Case { workspace, object, constraint, sides: &sides }.findings(budget));
+            for constraint in constraints {
+                let case = Case { workspace, object, constraint, sides: &sides };
+                let found = if !is_same || reads_changed(constraint) { case.findings(budget) } else { Vec::new() };
+                findings.extend(if found.is_empty() { Vec::from_iter(case.hidden_harm()) } else { found });
             }
         }
     }
@@ -125,6 +127,27 @@ impl<'m> Case<'_, '_, 'm, '_> {
             findings.extend(is_found.then(|| self.finding(position, &visited.borrow())).flatten());
         }
         findings
+    }
+
+    /// A redacted value that hides a lock-out must not make a plan eligible. The finding says only that there may be one.
+    fn hidden_harm(&self) -> Option<Finding> {
+        let Self { workspace, object, constraint, sides: [_, after] } = *self;
+        if !constraint.reason.is_harm() || !object.is_changed() || !after.has_redacted() {
+            return None;
+        }
+        let changed = object.changed_attributes();
+        let attribute = constraint.attributes().find(|name| changed.iter().any(|one| one == name))?;
+        constraint.attributes().find(|name| after.get_or_unseen(name).has_redacted())?;
+
+        let blocks = constraint.each.as_ref().map_or_else(|| vec![after.clone()], |each| blocks_at(after, &each.names));
+        let visited = RefCell::default();
+        let is_undecided = blocks.iter().any(|block| {
+            let scope = Scope { workspace, side: Side::After, resource: after, block, former: None, visited: &visited };
+            scope.holds(&constraint.state).is_none()
+        });
+        let parties = Parties { is_open: true, ..Parties::default() };
+        is_undecided
+            .then(|| record::finding(constraint.reason, object, attribute, [object.kind, &constraint.id], parties))
     }
 
     /// It stands at the resource that changes, which can be one that the constraint only reads.

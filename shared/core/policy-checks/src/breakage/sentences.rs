@@ -25,6 +25,8 @@ pub(crate) fn describe(reason: FindingCode, rule: &BrokenRule, resource: &Resour
     let who = rule.parties.who.as_deref().map_or_else(|| OBJECT.to_owned(), code);
     Some(match reason {
         FindingCode::RulesConflict => conflict(rule, &who),
+        FindingCode::AccessLost if rule.parties.is_open => Description::unseen("take access away"),
+        FindingCode::MonitoringReduced if rule.parties.is_open => Description::unseen("reduce monitoring"),
         FindingCode::AccessMissing => match entry.needs.iter().find(|need| need.id == rule.id)? {
             need if need.groups.is_some() => missing_path(&rule.parties, &who),
             need => missing_permission(need, &rule.parties, &who, resource)?,

@@ -71,6 +71,15 @@ impl<'m> Object<'m, '_> {
         &self.row.address
     }
 
+    /// The redacted plan shows these names too, even where it does not show their values.
+    pub(crate) fn changed_attributes(&self) -> Vec<String> {
+        let change = self.row.change();
+        let (before, after) = (change.before.unwrap_or(Value::Null), change.after.unwrap_or(Value::Null));
+        let unknown =
+            change.after_unknown.keys().iter().filter(|(_, mask)| !mask.is_clear()).map(|(name, _)| name.as_ref());
+        before.differing(&after).into_iter().chain(unknown).map(str::to_owned).collect()
+    }
+
     /// A forgotten object stays as it is.
     pub(crate) fn is_changed(&self) -> bool {
         !self.row.actions.is_no_op() && self.row.actions != Actions::Forget

@@ -47,7 +47,14 @@ fn a_constraint_is_broken_by_its_bad_values_if_they_are_new_and_visible() {
         hidden["change"]["after_sensitive"] = true.into();
 
         let old = edit(&address, &bad, &json!({ "tags": { "Team": "shop" } }));
-        let cases = [("bad", change(&bad)), ("good", change(&good)), ("old", old), ("hidden", hidden)];
+        let mut cases = vec![("bad", change(&bad)), ("good", change(&good)), ("old", old)];
+        if constraint.reason.is_harm() {
+            let (outcome, _) = judge_by(&plan(&[hidden]), json!({}));
+            let is_held = outcome.findings().iter().any(|one| one.reason == constraint.reason);
+            wrong.extend((!is_held).then(|| format!("{}, hidden: no finding", line[0])));
+        } else {
+            cases.push(("hidden", hidden));
+        }
         for (case, row) in cases {
             let found = breaking(&[&[row], &others[..]].concat(), line[0]).map(|one| (one.severity, one.reasons));
             let expected = (case == "bad").then(|| (constraint.severity, vec![constraint.reason.code().to_owned()]));
