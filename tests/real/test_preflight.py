@@ -20,9 +20,9 @@ resource "aws_iam_role" "orders" {
 """
 
 
-def set_policies(folder, plan, apply):
+def set_policies(folder, plan, apply, **parameters):
     gate = play.running()
-    gate.workspace(play.plangate(gate, "workspace", "get", folder.name)["document"]["id"], plan, apply)
+    gate.workspace(play.plangate(gate, "workspace", "get", folder.name)["document"]["id"], plan, apply, **parameters)
 
 
 def predicted(newcomer, run):
@@ -84,7 +84,8 @@ def test_updates_and_passed_roles_are_predicted_for_five_kinds_of_role(newcomer,
     iam.create_instance_profile(InstanceProfileName="app")
     iam.add_role_to_instance_profile(InstanceProfileName="app", RoleName="app")
     newcomer.stack.client("ec2").create_launch_template(LaunchTemplateName="app", LaunchTemplateData={"ImageId": "ami-12c6146b", "InstanceType": "t3.micro"})
-    newcomer.add(folder, reads=("arn:aws:dynamodb:eu-central-1:*:table/orders", "arn:aws:s3:::denials-files/*"))
+    reads = ("arn:aws:dynamodb:eu-central-1:*:table/orders", "arn:aws:s3:::denials-files/*")
+    newcomer.add(folder, reads=reads)
     resources = denials.EXISTING
     (folder / "main.tf.json").write_text(denials.to_json(resources))
     newcomer.approve(newcomer.propose(folder))
@@ -93,7 +94,7 @@ def test_updates_and_passed_roles_are_predicted_for_five_kinds_of_role(newcomer,
     for name, case in denials.CASES.items():
         document = {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Resource": "*", **statement} for statement in case.statements]}
         arn = iam.create_policy(PolicyName=name.replace(" ", "-"), PolicyDocument=json.dumps(document))["Policy"]["Arn"]
-        set_policies(folder, [play.READ_ONLY], [play.READ_ONLY, arn])
+        set_policies(folder, [play.READ_ONLY], [play.READ_ONLY, arn], PlanReadArns=",".join(reads))
         (folder / "main.tf.json").write_text(denials.to_json(denials.configuration(resources, case.denied | case.allowed)))
         run = newcomer.propose(folder)
         addresses = {address for address, _ in predicted(newcomer, run)}
