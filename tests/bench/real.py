@@ -26,6 +26,9 @@ terraform {{
   }}
   backend "s3" {{}}
 }}
+provider "aws" {{
+  region = "{region}"
+}}
 resource "aws_cloudwatch_log_group" "all" {{
   count = {count}
   name  = "/{owner}/${{count.index}}"
@@ -142,8 +145,8 @@ class Bench:
         runner.chmod(0o755)
 
     def _configure(self, count: int, revision: int = 0) -> None:
-        self.shop.configure(CONFIGURATION.format(count=count, owner="gate", revision=revision))
-        (self.server / "main.tf").write_text(CONFIGURATION.format(count=count, owner="server", revision=revision))
+        self.shop.configure(CONFIGURATION.format(count=count, owner="gate", revision=revision, region=REGION))
+        (self.server / "main.tf").write_text(CONFIGURATION.format(count=count, owner="server", revision=revision, region=REGION))
 
     def _serve(self, *arguments: str) -> None:
         environment = {"PATH": os.defpath, "HOME": str(self.server), "CHECKPOINT_DISABLE": "1", **self.world.stack.environment()}
