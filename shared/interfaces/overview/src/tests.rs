@@ -270,7 +270,8 @@ fn a_removed_rule_does_not_read_as_the_removal_of_another() {
     (sensitive["before_sensitive"], sensitive["after_sensitive"]) = (mask(3), mask(2));
     for (split, part) in [(unknown, "(known after apply)"), (sensitive, "(sensitive value, may change)")] {
         let text = lines_of(split).join("\n");
-        assert!(text.contains("from_port: 3389") && text.contains(part) && !text.contains("_port ="), "{text}");
+        let is_removed = text.lines().any(|line| line.starts_with('-') && line.contains("from_port: 3389"));
+        assert!(is_removed && text.contains(part) && !text.contains("_port ="), "{text}");
     }
 }
 
