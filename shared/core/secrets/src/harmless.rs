@@ -58,8 +58,6 @@ const MIN_KEY_BYTES: usize = 8;
 const MAX_SHORT_NUMBER_DIGITS: usize = 6;
 /// These separate the words of ordinary names, paths and assignments.
 const JOINERS: &[u8] = b"-_./:=,\"'$%";
-/// These separate the items of a list, each of which can have a public form.
-const SEPARATORS: [char; 13] = [',', ';', '"', '\'', '=', '(', ')', '[', ']', '{', '}', '|', '\\'];
 
 /// Says whether a run of letters and digits is known to be public.
 pub(crate) type IsReadable<'r> = &'r dyn Fn(&str) -> bool;
@@ -97,16 +95,25 @@ pub(crate) fn replace_parts(text: &str, parts: Vec<Range<usize>>, mut replace: i
 
 /// Locates the words without a harmless form, in order. The name before a value, and the host of a URL, are no part of them.
 pub(crate) fn doubtful_parts(text: &str, is_readable: IsReadable<'_>) -> Vec<Range<usize>> {
-    let words = text.split_whitespace().filter(|word| word.len() >= MIN_KEY_BYTES);
-    // A script can have JSON without spaces.
-    let words = words.flat_map(|word| word.split("\",\"")).flat_map(|word| word.split("\":\""));
-    let doubtful = words.flat_map(around_hosts).filter(|word| !is_plain(word, is_readable));
-
-    let to_range = |part: &str| {
-        let start = part.as_ptr().addr() - text.as_ptr().addr();
-        start..start + part.len()
+    let mut parts = Vec::new();
+    let mut judge = |word: &str| {
+        if !is_plain(word, is_readable) {
+            let part = without_frame(word, is_readable);
+            let start = part.as_ptr().addr() - text.as_ptr().addr();
+            parts.push(start..start + part.len());
+        }
     };
-    doubtful.map(|word| to_range(without_frame(word, is_readable))).collect()
+
+    for word in text.split_whitespace().filter(|word| word.len() >= MIN_KEY_BYTES) {
+        // Starting a search for a text costs more than judging a word, and few words have JSON or a URL.
+        if word.contains('"') || word.contains("://") {
+            let items = word.split("\",\"").flat_map(|item| item.split("\":\""));
+            items.flat_map(around_hosts).for_each(&mut judge);
+        } else {
+            judge(word);
+        }
+    }
+    parts
 }
 
 /// Iterates over the runs of letters and digits.
@@ -114,12 +121,17 @@ pub(crate) fn runs(text: &str) -> impl Iterator<Item = &str> {
     text.split(|c: char| !c.is_ascii_alphanumeric()).filter(|run| !run.is_empty())
 }
 
+/// These separate the items of a list, each of which can have a public form.
+const fn is_separator(c: char) -> bool {
+    matches!(c, ',' | ';' | '"' | '\'' | '=' | '(' | ')' | '[' | ']' | '{' | '}' | '|' | '\\')
+}
+
 /// Splits a word at the hosts of its URLs, and leaves those out.
 fn around_hosts(word: &str) -> Vec<&str> {
     let mut pieces = word.split("://");
     let mut parts = Vec::from_iter(pieces.next());
     for piece in pieces {
-        let end = piece.find(|c| matches!(c, '/' | '?' | '#') || SEPARATORS.contains(&c)).unwrap_or(piece.len());
+        let end = piece.find(|c| matches!(c, '/' | '?' | '#') || is_separator(c)).unwrap_or(piece.len());
         let (authority, rest) = piece.split_at(end);
         let (user, host) = authority.rsplit_once('@').unwrap_or(("", authority));
         // Without a dot, it can be a user and a password that has a separator.
@@ -158,8 +170,8 @@ fn without_frame<'w>(word: &'w str, is_readable: IsReadable<'_>) -> &'w str {
 fn is_plain(word: &str, is_readable: IsReadable<'_>) -> bool {
     let mut score = 0;
     word.len() < MIN_KEY_BYTES
-        || word.split_inclusive(SEPARATORS).all(|item| {
-            let bare = item.trim_end_matches(SEPARATORS);
+        || word.split_inclusive(is_separator).all(|item| {
+            let bare = item.trim_end_matches(is_separator);
             (bare.len() >= MIN_KEY_BYTES && (is_public(bare) || has_known_form(bare)))
                 || score_item(item, is_readable, &mut score).is_some()
         })
@@ -201,9 +213,11 @@ fn is_jvm_flag(flag: &str) -> bool {
 
 /// Adds to `score`, which never falls below zero. Returns `None` as soon as the item is doubtful.
 fn score_item(item: &str, is_readable: IsReadable<'_>, score: &mut i32) -> Option<()> {
-    if item
-        .split(|c: char| u8::try_from(c).is_ok_and(|byte| JOINERS.contains(&byte)) || SEPARATORS.contains(&c))
-        .any(|part| follows_password_rules(part) && !is_readable(part))
+    let has_capital = item.bytes().any(|byte| byte.is_ascii_uppercase());
+    if has_capital
+        && item
+            .split(|c: char| u8::try_from(c).is_ok_and(|byte| JOINERS.contains(&byte)) || is_separator(c))
+            .any(|part| follows_password_rules(part) && !is_readable(part))
     {
         return None;
     }
@@ -298,12 +312,12 @@ fn is_ordinary_number(run: &str) -> bool {
     const SUFFIX_BYTES: usize = 26;
     let part = |range: Range<usize>| run.get(range).and_then(|digits| digits.parse::<u32>().ok()).unwrap_or_default();
     let has_date =
-        (2000..2100).contains(&part(0..4)) && (1..=12).contains(&part(4..6)) && (1..=31).contains(&part(6..8));
+        || (2000..2100).contains(&part(0..4)) && (1..=12).contains(&part(4..6)) && (1..=31).contains(&part(6..8));
     if !run.bytes().all(|byte| byte.is_ascii_digit()) {
-        return has_date && run.len() == SUFFIX_BYTES && run.bytes().all(|byte| byte.is_ascii_hexdigit());
+        return run.len() == SUFFIX_BYTES && has_date() && run.bytes().all(|byte| byte.is_ascii_hexdigit());
     }
 
     let is_round =
         run.parse::<u64>().is_ok_and(|number| number % 1000 == 0 || number % 1024 == 0 || number % 3600 == 0);
-    run.len() <= MAX_SHORT_NUMBER_DIGITS || run.len() == ACCOUNT_DIGITS || is_round || has_date
+    run.len() <= MAX_SHORT_NUMBER_DIGITS || run.len() == ACCOUNT_DIGITS || is_round || has_date()
 }

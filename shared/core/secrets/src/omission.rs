@@ -16,7 +16,7 @@ use plangate_plan::state::State;
 use plangate_plan::value::Value;
 
 use crate::free_text::{TextOmitter, has_omission};
-use crate::harmless::{doubtful_parts, is_harmless, replace_parts};
+use crate::harmless::{doubtful_parts, is_harmless, replace_parts, runs};
 use crate::policy::RedactionPolicy;
 use crate::search::SecretSearch;
 use crate::search::user_data::{decode_user_data, is_user_data};
@@ -41,10 +41,10 @@ impl<'p> Omissions<'p> {
     /// Finds the values from outside in `plan`.
     pub fn from_plan(plan: &'p PlanDocument<'p>, policy: &'p RedactionPolicy) -> Self {
         let omissions = Self { plan: Some((plan, policy)), ..Self::default() };
-        omissions.with_outside(&outside::values(plan), &plan.text_origins().committed)
+        omissions.with_outside(outside::values(plan), &plan.text_origins().committed)
     }
 
-    fn with_outside(self, values: &[Value<'_>], committed: &BTreeSet<String>) -> Self {
+    fn with_outside<'d>(self, values: impl Iterator<Item = Value<'d>>, committed: &BTreeSet<String>) -> Self {
         let outside = OutsideValues::new(values, |text| {
             let mut words = self.doubtful_words(text);
             words.retain(|word| !committed.contains(*word));
@@ -59,13 +59,21 @@ impl<'p> Omissions<'p> {
     }
 
     fn doubtful_parts(&self, text: &str) -> Vec<std::ops::Range<usize>> {
-        if is_harmless(text) {
-            return Vec::new();
+        let parts = doubtful_parts(text, &|_| false);
+        if parts.is_empty() {
+            return parts;
         }
+
         let readable = self
             .readable
             .get_or_init(|| self.plan.map(|(plan, policy)| Readable::from_plan(plan, policy)).unwrap_or_default());
-        if readable.has_text(text) { Vec::new() } else { doubtful_parts(text, &|run| readable.has_run(run)) }
+        if readable.has_text(text) {
+            Vec::new()
+        } else if runs(text).any(|run| readable.has_run(run)) {
+            doubtful_parts(text, &|run| readable.has_run(run))
+        } else {
+            parts
+        }
     }
 
     fn doubtful_words<'t>(&self, text: &'t str) -> Vec<&'t str> {
@@ -80,7 +88,7 @@ impl<'p> Omissions<'p> {
             omitter.omit("", &attributes);
             texts.extend(omitter.texts.into_omitted());
         }
-        texts.extend(self.outside.texts);
+        texts.extend(self.outside.texts.into_iter().map(|one| one.text));
         texts
     }
 }
@@ -101,11 +109,11 @@ pub fn omitted_in_state(state: &State<'_>, variables: &Value<'_>, origins: &Text
     let objects = || state.objects.iter().map(|object| (object.kind.as_ref(), object.attributes()));
     let read = state.objects.iter().filter(|object| !object.is_managed);
     let contents = read.flat_map(|object| outside::contents(&object.kind, |_| Some(object.attributes())));
-    let values = Vec::from_iter(contents.chain([variables.clone()]));
+    let values = contents.chain([variables.clone()]);
 
     let readable = Readable::new(objects().map(|(_, attributes)| attributes).chain([variables.clone()]), origins);
     let omissions = Omissions { readable: readable.into(), ..Omissions::default() };
-    omissions.with_outside(&values, &origins.committed).into_texts(objects())
+    omissions.with_outside(values, &origins.committed).into_texts(objects())
 }
 
 /// Puts placeholders into the values of one resource or output. They are equal only if the texts are.

@@ -3,14 +3,13 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use aho_corasick::{AhoCorasick, MatchKind};
 use plangate_base::types::VariableSource;
 use plangate_plan::address::is_data_source;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::value::Value;
 
 use crate::harmless::{doubtful_words, is_harmless};
-use crate::search::automata;
+use crate::search::patterns::{BLOCK_BYTES, PatternSet};
 use crate::search::{MAX_COMPARED_BYTES, SecretSearch, SensitiveText, layers};
 
 /// Documents can have documents, and those base64.
@@ -19,58 +18,68 @@ const MAX_DEPTH: usize = 4;
 /// Those without a harmless form.
 #[derive(Default)]
 pub(super) struct OutsideValues {
-    /// Each value, and the parts of it that a configuration can copy alone.
-    pub(super) texts: BTreeSet<String>,
+    /// Each value, and the parts of it that a configuration can copy alone. They are sorted.
+    pub(super) texts: Vec<SensitiveText>,
     /// Finds encoded copies too.
     pub(super) search: SecretSearch,
-    /// Locates plain copies, in any letter case.
-    finder: Option<AhoCorasick>,
+    /// Locates plain copies in a text that is in lower case.
+    lower_case: PatternSet,
 }
 
 impl OutsideValues {
-    pub(super) fn new(values: &[Value<'_>], doubtful_words: impl Fn(&str) -> Vec<&str>) -> Self {
-        let mut texts = BTreeSet::new();
+    pub(super) fn new<'d>(values: impl Iterator<Item = Value<'d>>, doubtful_words: impl Fn(&str) -> Vec<&str>) -> Self {
+        let mut texts = Vec::new();
         visit_texts(values, &mut |text| {
             let words = doubtful_words(text);
-            texts.extend((!words.is_empty()).then(|| text.to_owned()));
-            let fields = words.iter().flat_map(|word| word.split([':', '@', '/', '=', '&', '?', ',', '|']));
-            let fields = fields.filter(|field| !doubtful_words(field).is_empty());
-            texts.extend(words.iter().copied().chain(fields).map(str::to_owned));
-        });
-        if texts.is_empty() {
-            return Self::default();
-        }
+            if words.is_empty() {
+                return;
+            }
 
-        let short = Vec::from_iter(texts.iter().filter(|text| text.len() <= MAX_COMPARED_BYTES));
-        let finder =
-            automata::builder().match_kind(MatchKind::LeftmostLongest).ascii_case_insensitive(true).build(&short);
-        let search = SecretSearch::from_texts(&Vec::from_iter(texts.iter().map(SensitiveText::new)));
-        Self { finder: finder.ok(), search, texts }
+            let fields = words.iter().flat_map(|word| word.split([':', '@', '/', '=', '&', '?', ',', '|']));
+            let fields = fields.filter(|field| field.len() < text.len() && !doubtful_words(field).is_empty());
+            let parts = words.iter().copied().filter(|word| word.len() < text.len()).chain(fields);
+            texts.extend(parts.chain([text]).map(SensitiveText::new));
+        });
+        texts.sort_unstable();
+        texts.dedup();
+
+        let short = texts.iter().filter(|one| one.text.len() <= MAX_COMPARED_BYTES);
+        let lower_case = PatternSet::new(short.map(|one| one.text.to_ascii_lowercase()).collect(), BLOCK_BYTES);
+        Self { lower_case, search: SecretSearch::from_texts(&texts), texts }
     }
 
     pub(super) fn is_in(&self, text: &str) -> bool {
-        self.finder.as_ref().is_some_and(|finder| finder.is_match(text)) || self.search.is_in(text)
+        !self.texts.is_empty() && (self.lower_case.is_in(&text.to_ascii_lowercase()) || self.search.is_in(text))
     }
 
     pub(super) fn has_whole(&self, text: &str) -> bool {
-        self.texts.contains(text.trim())
+        self.texts.binary_search_by_key(&text.trim(), |one| &one.text).is_ok()
     }
 
-    /// Locates the plain copies, in order.
+    /// Locates the plain copies, in order and in any letter case. Copies that overlap are one.
     pub(super) fn find(&self, text: &str) -> Vec<Range<usize>> {
-        self.finder.iter().flat_map(|finder| finder.find_iter(text)).map(|copy| copy.range()).collect()
+        let text = text.to_ascii_lowercase();
+        let mut copies: Vec<Range<usize>> = Vec::new();
+        for copy in self.lower_case.find_iter(text.as_bytes()).filter_map(|mut at_one_place| at_one_place.next()) {
+            match copies.last_mut() {
+                Some(last) if copy.start < last.end => last.end = last.end.max(copy.end),
+                _ => copies.push(copy),
+            }
+        }
+        copies
     }
 }
 
 /// Lists the words without a harmless form in the variables and data sources of `plan`. The caller looks for them in tracked files.
 pub fn outside_words(plan: &PlanDocument<'_>) -> BTreeSet<String> {
     let mut words = BTreeSet::new();
-    visit_texts(&values(plan), &mut |text| words.extend(doubtful_words(text).map(str::to_owned)));
+    visit_texts(values(plan), &mut |text| words.extend(doubtful_words(text).map(str::to_owned)));
     words
 }
 
-/// Returns the values of the variables other than their defaults, and the contents of the data sources.
-pub(super) fn values<'d>(plan: &PlanDocument<'d>) -> Vec<Value<'d>> {
+/// Iterates over the values of the variables other than their defaults, and over the contents of the data sources. Those can be most
+/// of a plan, so only one is parsed at a time.
+pub(super) fn values<'d>(plan: &PlanDocument<'d>) -> impl Iterator<Item = Value<'d>> {
     let recorded = plan.origin().into_iter().flat_map(|origin| &origin.variables);
     let from_files = recorded.filter(|variable| variable.source == VariableSource::Repository);
     let from_files = BTreeSet::from_iter(from_files.map(|variable| &variable.name));
@@ -80,13 +89,12 @@ pub(super) fn values<'d>(plan: &PlanDocument<'d>) -> Vec<Value<'d>> {
     let defaults = if variables.is_empty() { Vec::new() } else { plan.sources().defaults() };
     let defaults = BTreeSet::from_iter(defaults.iter().flat_map(Value::texts));
     let passed = variables.iter().flat_map(|(_, value)| value.leaves());
-    let mut values =
-        Vec::from_iter(passed.filter(|leaf| leaf.text().is_some_and(|text| !defaults.contains(text))).cloned());
+    let passed: Vec<_> =
+        passed.filter(|leaf| leaf.text().is_some_and(|text| !defaults.contains(text))).cloned().collect();
 
-    for object in plan.sources().stored.iter().filter(|object| is_data_source(&object.address)) {
-        values.extend(contents(&object.kind, |is_content| object.change(is_content).before));
-    }
-    values
+    let read = plan.sources().stored.iter().filter(|object| is_data_source(&object.address));
+    let read = read.flat_map(|object| contents(&object.kind, |is_content| object.change(is_content).before));
+    passed.into_iter().chain(read)
 }
 
 /// Returns what a data source of the type `kind` has read: all but its metadata. `attributes` can leave out the others.
@@ -101,7 +109,7 @@ pub(super) fn contents<'d>(
 }
 
 /// Visits each text, and those that `jsondecode` and `base64decode` get from it.
-fn visit_texts(values: &[Value<'_>], visit: &mut dyn FnMut(&str)) {
+fn visit_texts<'d>(values: impl Iterator<Item = Value<'d>>, visit: &mut dyn FnMut(&str)) {
     fn descend(text: &str, depth: usize, visit: &mut dyn FnMut(&str)) {
         let text = text.trim();
         visit(text);
@@ -114,5 +122,5 @@ fn visit_texts(values: &[Value<'_>], visit: &mut dyn FnMut(&str)) {
             descend(&decoded, depth + 1, visit);
         }
     }
-    values.iter().flat_map(Value::texts).for_each(|text| descend(text, 0, visit));
+    values.for_each(|value| value.texts().for_each(|text| descend(text, 0, visit)));
 }

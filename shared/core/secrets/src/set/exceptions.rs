@@ -80,12 +80,16 @@ pub(crate) fn is_exempt(text: &str) -> bool {
 /// Whether the form of another state's output shows that it is no secret.
 pub(crate) fn has_public_form(text: &str) -> bool {
     let is_account = text.len() == "111122223333".len() && text.bytes().all(|byte| byte.is_ascii_digit());
-    let is_cidr =
-        text.split_once('/').is_some_and(|(ip, bits)| ip.parse::<IpAddr>().is_ok() && bits.parse::<u8>().is_ok());
-    let host = text.strip_prefix("https://").unwrap_or(text);
-    let is_aws_host = is_host(host) && host.split(':').next().is_some_and(|name| name.ends_with(".amazonaws.com"));
+    is_account || is_arn(text) || is_resource_id(text) || is_region(text) || is_cidr(text) || is_aws_host(text)
+}
 
-    is_account || is_cidr || is_aws_host || is_region(text) || is_resource_id(text) || is_arn(text)
+fn is_cidr(text: &str) -> bool {
+    text.split_once('/').is_some_and(|(ip, bits)| ip.parse::<IpAddr>().is_ok() && bits.parse::<u8>().is_ok())
+}
+
+fn is_aws_host(text: &str) -> bool {
+    let host = text.strip_prefix("https://").unwrap_or(text);
+    host.split(':').next().is_some_and(|name| name.ends_with(".amazonaws.com")) && is_host(host)
 }
 
 /// Whether `text` is a DNS name or an IPv4 address, with or without a port.
