@@ -41,13 +41,16 @@ pub(crate) fn project(console: &Console, args: &Project) -> Result<Exit, CliErro
         change::print_plan_json(console, &projection::view(projected.bytes())?)?;
         return Ok(Exit::Success);
     }
-    if console.json && args.format != FORMAT {
-        let view = projection::view(projected.bytes())?.to_format_1();
-        console.out_exact(&view.map_err(|error| CliError::Usage(error.to_string()))?)?;
+    if console.json && args.format == FORMAT {
+        console.out_exact(projected.bytes())?;
         return Ok(Exit::Success);
     }
     if console.json {
-        console.out_exact(projected.bytes())?;
+        // The view takes the memory that the plan frees.
+        drop(document);
+        drop(file);
+        let view = projected.view().map_err(|error| CliError::Projection(error.to_string()))?;
+        console.out_exact(&view.to_format_1().map_err(|error| CliError::Usage(error.to_string()))?)?;
         return Ok(Exit::Success);
     }
 
