@@ -5,15 +5,16 @@ use plangate_base::display::{capital, inert};
 use crate::detail::Detail;
 use crate::finding::Finding;
 use crate::finding_code::FindingCode;
-use crate::quote::code;
 use crate::severity::Severity;
+use crate::text;
+use crate::text::Text;
 
 /// A finding in words. All text is safe to print, has names in backticks, and no final period.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Headline {
     pub severity: Severity,
     /// What will happen.
-    pub text: String,
+    pub text: Text,
     /// What has led to it.
     pub cause: Option<String>,
     /// What to do about it.
@@ -36,7 +37,7 @@ impl Headline {
         self
     }
 
-    fn saying(self, text: impl Into<String>) -> Self {
+    fn saying(self, text: impl Into<Text>) -> Self {
         Self { text: text.into(), names_detail: true, ..self }
     }
 }
@@ -51,13 +52,15 @@ fn from_detail(finding: &Finding, general: Headline) -> Option<Headline> {
     let provider = || finding.address.as_ref()?.strip_prefix("provider.");
 
     Some(match (finding.reason, finding.detail.as_ref()?) {
-        (_, Detail::Rule(id)) => general.saying(format!("Custom rule {} requires manual approval", code(id))),
+        (_, Detail::Rule(id)) => {
+            general.saying(text!("Custom rule {id} requires manual approval", id = Text::name(id)))
+        }
         (_, Detail::UnusableRule(why)) => {
             Headline { cause: Some(inert(why)), ..general.saying("A custom rule cannot check this plan") }
         }
         (_, Detail::CostIncrease(amounts)) => general.saying(format!("The monthly cost changes by {}", inert(amounts))),
         (_, Detail::OverBudget) => general
-            .saying("The policies and rules are too large to compare, so findings may be missing")
+            .saying(text!("The policies and rules are too large to compare~, so findings may be missing"))
             .with_remedy("Split the change, or read all of it"),
         (_, Detail::NoPrices) => general
             .saying("The policy limits the cost, but there is no price file")
@@ -69,13 +72,17 @@ fn from_detail(finding: &Finding, general: Headline) -> Option<Headline> {
             ),
             ..general.saying(format!("plangate cannot tell whether this undoes {}", inert(run)))
         },
-        (_, Detail::RepeatsStopped(change)) => general.saying(format!("This may bring back {}", inert(change))),
+        (_, Detail::RepeatsStopped(change)) => {
+            general.saying(text!("This may bring back {change}", change = inert(change)))
+        }
         (_, Detail::RepeatsPartOfStopped(change)) => {
-            general.saying(format!("This may bring back a part of {}", inert(change)))
+            general.saying(text!("This may bring back a part of {change}", change = inert(change)))
         }
         (_, Detail::CorrectsStopped(change)) => {
-            let text =
-                format!("This corrects {}. The values of that stopped change are not applied again", inert(change));
+            let text = text!(
+                "This corrects {change}~. The values of that stopped change are not applied again",
+                change = inert(change)
+            );
             Headline { severity: Severity::Low, ..general.saying(text) }
         }
         (_, Detail::UnchangedExec) => Headline {
@@ -84,13 +91,13 @@ fn from_detail(finding: &Finding, general: Headline) -> Option<Headline> {
         },
         (_, Detail::UnknownName) => Headline {
             severity: Severity::Medium,
-            ..general.saying("This may overwrite an existing object, because a name is unknown or redacted")
+            ..general.saying(text!("This may overwrite an existing object~, because a name is unknown or redacted"))
         },
-        (_, Detail::WritesMetricOf(alarm)) => general.saying(format!(
-            "This filter may write to the metric of {}, and so keep that alarm from firing",
-            code(alarm)
+        (_, Detail::WritesMetricOf(alarm)) => general.saying(text!(
+            "This filter may write to the metric of {alarm}~, and so keep that alarm from firing",
+            alarm = Text::name(alarm)
         )),
-        (_, Detail::UsedBy(users)) => general.saying(format!("It is still used by {}", inert(users))),
+        (_, Detail::UsedBy(users)) => general.saying(text!("It|Each is still used by {users}", users = inert(users))),
         (_, Detail::UsedElsewhere(count)) => general.saying(format!("{} it", other_workspaces_use(*count))),
         (_, Detail::UnknownStateOrigin) => {
             general.saying("This is plangate's first full apply here, or the first after an unknown result")
@@ -98,26 +105,30 @@ fn from_detail(finding: &Finding, general: Headline) -> Option<Headline> {
         (_, detail @ Detail::UnknownHistory) => {
             Headline { cause: Some(detail.to_path().into_owned()), names_detail: true, ..general }
         }
-        (_, Detail::OutsideOutputs(workspace)) => {
-            general.saying(format!("The outputs of {} come from a state that plangate did not write", code(workspace)))
-        }
+        (_, Detail::OutsideOutputs(workspace)) => general.saying(text!(
+            "The outputs of {workspace} come from a state that plangate did not write",
+            workspace = Text::name(workspace)
+        )),
         (_, Detail::OutputsOfOther(workspace)) => {
-            let text = format!("This also brings outputs of {} that another pull request has changed", code(workspace));
+            let text = text!(
+                "This also brings outputs of {workspace} that another pull request has changed",
+                workspace = Text::name(workspace)
+            );
             Headline { severity: Severity::Medium, ..general.saying(text) }
         }
         (_, Detail::DefaultRegion(region)) => {
-            let text = format!(
-                "New resources go to the default region {}, but provider {} has all its other resources elsewhere. Set the provider's `region`",
-                inert(region),
-                code(provider()?)
+            let text = text!(
+                "New resources go to the default region {region}~, but provider {name} has all its other resources elsewhere~. Set the provider's `region`",
+                region = inert(region),
+                name = Text::name(provider()?)
             );
             Headline { names_address: true, ..general.saying(text) }
         }
         (_, Detail::TerragruntAccount(account)) => {
-            let text = format!(
-                "Provider {} acts in the workspace's account, but Terragrunt's `iam_role` is in account {}",
-                code(provider()?),
-                inert(account)
+            let text = text!(
+                "Provider {name} acts in the workspace's account~, but Terragrunt's `iam_role` is in account {account}",
+                name = Text::name(provider()?),
+                account = inert(account)
             );
             let remedy = "Set the workspace's `estate` to that account, or remove `iam_role`";
             Headline { names_address: true, ..general.saying(text).with_remedy(remedy) }
@@ -141,7 +152,7 @@ fn from_detail(finding: &Finding, general: Headline) -> Option<Headline> {
 #[rustfmt::skip]
 fn from_reason(reason: FindingCode) -> Headline {
     let [critical, high, medium, low] = [Severity::Critical, Severity::High, Severity::Medium, Severity::Low].map(|severity| {
-        move |text: &str| Headline { severity, text: text.to_owned(), cause: None, remedy: None, names_address: false, names_detail: false }
+        move |template| Headline { severity, text: Text::from_template(template, &[]), cause: None, remedy: None, names_address: false, names_detail: false }
     });
 
     match reason {

@@ -32,7 +32,7 @@ mod unset;
 use std::cell::LazyCell;
 
 use plangate_base::words::has_part;
-use plangate_findings::{Finding, FindingCode, Severity, code};
+use plangate_findings::{Finding, FindingCode, Severity, Text};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Row, RowChange};
 use plangate_plan::mask::CLEAR;
@@ -51,7 +51,7 @@ use crate::resolved_policies::ResolvedPolicies;
 use crate::sentence::say;
 use crate::sides::Change;
 
-pub use iam::{ALL_RESOURCES, sort_actions};
+pub use iam::sort_actions;
 pub(super) use iam::{AllowedActions, Caller, IamPolicy, Request, Ruling};
 pub(super) use origins::{Origins, PLACEMENT};
 pub(super) use redacted_policies::describe_visible_part;
@@ -175,9 +175,9 @@ pub(super) fn widenings(change: Change<'_>, account: Option<&str>, budget: &Step
         match path.filter(|name| description.is_vague && diff.attribute(name).opens_to_all()) {
             Some(name) => Description::ungraded(say!(
                 "all-addresses",
-                "{OBJECT} opens to all addresses ({name})",
+                "{OBJECT} opens|open to all addresses~ ({name})",
                 OBJECT,
-                name = code(name)
+                name = Text::name(name)
             ))
             .with_severity(Severity::High),
             None => description,
@@ -191,7 +191,7 @@ pub(super) fn is_readable_policy(text: &str) -> bool {
 }
 
 /// The actions of ordinary use that the policy `after` newly denies to everybody.
-pub(super) fn locked_out(before: &Value<'_>, after: &Value<'_>, budget: &StepBudget) -> Option<String> {
+pub(super) fn locked_out(before: &Value<'_>, after: &Value<'_>, budget: &StepBudget) -> Option<Text> {
     iam::lockout(&IamPolicy::of_attribute(before)?, &IamPolicy::of_attribute(after)?, budget)
 }
 

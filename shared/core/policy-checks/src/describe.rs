@@ -3,7 +3,9 @@
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
-use plangate_findings::{Detail, Finding, FindingCode, FindingRecord, Grade, Severity, other_workspaces_use};
+use plangate_findings::{
+    Detail, Finding, FindingCode, FindingRecord, Grade, ObjectName, Severity, other_workspaces_use,
+};
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
 
@@ -11,7 +13,7 @@ use crate::access::losses::Losses;
 use crate::access::{Origins, StepBudget};
 use crate::description::{Description, OBJECT};
 use crate::index::WorkspaceIndex;
-use crate::object_name::ObjectName;
+use crate::object_name::{name_resource, name_target};
 use crate::objects::Sentences;
 use crate::revisions::reads_as_revision;
 use crate::sentence::{Sentence, say};
@@ -117,8 +119,7 @@ impl<'d> Describer<'d> {
         let Some(description) = description else { return described };
         let is_about_itself = FindingCode::of_code(&finding.reason).is_some_and(FindingCode::is_about_objects)
             || finding.detail().is_some_and(|detail| detail.is_about_users());
-        described.object =
-            resource.map(if is_about_itself { ObjectName::from_resource } else { ObjectName::from_target });
+        described.object = resource.map(if is_about_itself { name_resource } else { name_target });
         described.description = Some(described.object.iter().fold(description, Description::name_object));
         described
     }
@@ -185,13 +186,9 @@ impl<'d> Describer<'d> {
         let has_cluster = *self
             .has_cluster
             .get_or_init(|| self.index.is_some_and(|index| index.plan.resources.iter().any(is_of_cluster)));
-        let text = say!("plan-role", "Unreviewed plans gain access to the resource, through the plan role");
+        let text = say!("plan-role", "Unreviewed plans gain access to <the resource>~, through the plan role");
         let remedy = [PLAN_ROLE_REMEDY, if has_cluster { EKS } else { "" }].concat();
-        Description::ungraded(text.about(Sentence::ANY_OWNER)).with_remedy(Sentence::new(
-            "name-apply-role",
-            &[&has_cluster],
-            remedy,
-        ))
+        Description::ungraded(text).with_remedy(Sentence::new("name-apply-role", &[&has_cluster], remedy))
     }
 
     /// Describes a finding about access or harm.
@@ -240,7 +237,7 @@ impl<'d> Describer<'d> {
             }
             // The policy that an attachment brings can be an unchanged resource.
             None if resource.actions.creates() => {
-                Description::loss(say!("brings-denials", "{OBJECT} gets a policy with new denials", OBJECT))
+                Description::loss(say!("brings-denials", "{OBJECT} gets|get a policy with new denials", OBJECT))
             }
             None => Description::loss(say!("takes-access", "{OBJECT} takes access away", OBJECT)),
         };

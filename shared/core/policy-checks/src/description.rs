@@ -3,15 +3,13 @@
 use std::collections::BTreeSet;
 
 use plangate_base::display::and_more;
-use plangate_findings::{Grade, Severity, code};
+use plangate_findings::{Grade, ObjectName, Part, Severity, Text, text};
 
 use crate::sentence::{Sentence, say};
 
-/// Stands for the resource in a sentence until [`Description::name_object`] replaces it. Text from a plan is escaped, so it
-/// cannot contain this.
-pub(super) const OBJECT: &str = "\u{1}";
-/// Stands before a policy in a sentence about what it grants. People read the roles that have it instead, if the workspace has some.
-pub const ANY_HOLDER: &str = "any identity with";
+/// Stands for the resource in a sentence until [`Description::name_object`] replaces it.
+pub(super) const OBJECT: Part = Part::Subject;
+pub(super) const APPLY: Part = Part::ThisApply;
 
 /// What happens at the place of a finding. It is made of the projection only, and no record stores it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -150,16 +148,17 @@ impl Description {
 
     /// Writes the first sentences and the remedy on one line.
     pub fn to_line(&self) -> String {
-        let sentences = listed(&Vec::from_iter(self.sentences().map(ToString::to_string)), "; ");
+        let shown: Vec<String> = self.sentences().take(MAX_LISTED).map(ToString::to_string).collect();
+        let sentences = and_more(&shown.join("; "), self.sentences().count() - shown.len());
         self.remedy.iter().fold(sentences, |line, remedy| format!("{line}. {remedy}"))
     }
 
-    pub(super) fn replace(&mut self, from: &str, to: &str) {
-        std::iter::once(&mut self.text).chain(&mut self.details).for_each(|sentence| sentence.replace(from, to));
+    pub(super) fn substitute(&mut self, old: &Part, new: &Text) {
+        std::iter::once(&mut self.text).chain(&mut self.details).for_each(|sentence| sentence.substitute(old, new));
     }
 
-    pub(super) fn name_object(mut self, object: &impl ToString) -> Self {
-        self.replace(OBJECT, &object.to_string());
+    pub(super) fn name_object(mut self, object: &ObjectName) -> Self {
+        self.substitute(&OBJECT, &object.clone().into());
         self
     }
 
@@ -216,12 +215,21 @@ fn both(one: &'static [Grade], other: &'static [Grade]) -> &'static [Grade] {
 }
 
 /// The first of some names, and the number of the others.
-pub(super) fn codes(names: impl IntoIterator<Item = impl AsRef<str>>) -> String {
-    listed(&Vec::from_iter(names.into_iter().map(|name| code(name.as_ref()))), ", ")
+pub(super) fn codes(names: impl IntoIterator<Item = impl AsRef<str>>) -> Text {
+    listed(names.into_iter().map(|name| Text::name(name.as_ref())))
 }
 
 /// The first of some texts, and the number of the others.
-pub(super) fn listed(texts: &[String], separator: &str) -> String {
-    let (shown, omitted) = texts.split_at(texts.len().min(MAX_LISTED));
-    and_more(&shown.join(separator), omitted.len())
+pub(super) fn listed(texts: impl IntoIterator<Item = Text>) -> Text {
+    Text::list(texts, MAX_LISTED)
+}
+
+/// Stands for whoever has the policy that a finding is about.
+pub(super) fn any_holder() -> Text {
+    Text::from_iter([Part::Holders, OBJECT])
+}
+
+/// A name after a space, or nothing.
+pub(super) fn optional_name(name: Option<&str>) -> Text {
+    name.map(|name| text!(" {name}", name = Text::name(name))).unwrap_or_default()
 }

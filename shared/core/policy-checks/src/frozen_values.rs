@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use plangate_catalog::plan_needs;
 use plangate_catalog::plan_needs::FrozenKind;
-use plangate_findings::{Detail, Finding, FindingCode, FindingRecord, Severity, code};
+use plangate_findings::{Detail, Finding, FindingCode, FindingRecord, Severity, Text};
 use plangate_plan::actions::Actions;
 use plangate_plan::address::{block_of_address, is_data_source, type_of_address};
 use plangate_plan::document::{PlanDocument, ProviderInput};
@@ -80,7 +80,7 @@ pub(crate) fn describe(finding: &FindingRecord) -> Option<Description> {
     let (argument, provider) = text.split_once(' ')?;
     let kind = type_of_address(finding.address.as_deref()?)?;
     let entry = plan_needs().frozen_value(kind, argument)?;
-    let (provider, source) = (code(provider), code(&format!("data.{kind}")));
+    let (provider, source) = (Text::name(provider), Text::name(&format!("data.{kind}")));
 
     let (severity, text, cause) = match entry.kind {
         FrozenKind::Identity => (
@@ -88,7 +88,7 @@ pub(crate) fn describe(finding: &FindingRecord) -> Option<Description> {
             say!("frozen-identity", "The apply will fail: provider {provider} acts as the plan role", provider),
             say!(
                 "issued-to-plan",
-                "The credential from {source} is issued to the plan role, which must only read",
+                "The credential from {source} is issued to the plan role~, which must only read",
                 source
             ),
         ),

@@ -160,7 +160,7 @@ fn harms(change: Change<'_>, entries: &Entries, budget: &StepBudget) -> Vec<Harm
     let mut search = Search { entries, change, budget, found: Vec::new() };
     let whole = |direction: Direction| {
         let entry = entries.all.iter().find(|entry| entry.change == direction)?;
-        Harm::new(entry, change, &[], Some(Loss::new("removed".to_owned())))
+        Harm::new(entry, change, &[], Some(Loss::new("removed")))
     };
     match actions {
         Actions::Delete => search.found.extend(whole(Direction::Deleted)),
@@ -182,7 +182,7 @@ fn harms(change: Change<'_>, entries: &Entries, budget: &StepBudget) -> Vec<Harm
 
 impl Harm {
     /// `None` if the rule reports nothing.
-    fn new(rule: &HarmRule, change: Change<'_>, path: &[&str], loss: Option<Loss>) -> Option<Self> {
+    fn new(rule: &'static HarmRule, change: Change<'_>, path: &[&str], loss: Option<Loss>) -> Option<Self> {
         let reason = rule.reason?;
         let description = loss.map(|loss| sentences::describe(rule, change, path, &loss));
         let disables = description.is_some() && rule.disables && *change.actions == Actions::Update;
@@ -278,7 +278,7 @@ impl Search<'_> {
     }
 
     /// Returns whether the entry settles the value, so that its parts need no visit.
-    fn judge(&mut self, entry: &HarmRule, path: &[&str], before: &Value<'_>, after: &Value<'_>) -> bool {
+    fn judge(&mut self, entry: &'static HarmRule, path: &[&str], before: &Value<'_>, after: &Value<'_>) -> bool {
         let is_plain = |side: &Value<'_>| side.as_list().iter().all(|one| one.fields().is_empty());
         if !direction::reads_unseen(&entry.change)
             && [before, after].into_iter().any(|side| is_plain(side) && side.has_unseen())

@@ -2,7 +2,7 @@
 
 use plangate_base::display::capital;
 use plangate_catalog::plan_needs;
-use plangate_findings::{Finding, FindingCode, FindingRecord, code};
+use plangate_findings::{Finding, FindingCode, FindingRecord, Text};
 use plangate_plan::address::type_of_address;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::drift;
@@ -25,7 +25,7 @@ pub(crate) fn describe(finding: &FindingRecord) -> Option<Description> {
     let (kind, attribute) = (type_of_address(finding.address.as_deref()?)?, finding.attribute()?);
     let entry =
         plan_needs().hidden_denials_of(kind).find(|entry| entry.attributes.iter().any(|one| *one == *attribute))?;
-    let (action, name) = (code(entry.action.as_deref()?), code(&attribute));
+    let (action, name) = (Text::name(entry.action.as_deref()?), Text::name(&attribute));
 
     let text = if entry.leaves_block {
         say!("read-denied", "The plan cannot read {name} without {action}", name, action)

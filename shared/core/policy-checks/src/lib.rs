@@ -74,15 +74,15 @@ use crate::selection::Found;
 use crate::workspace::Workspace;
 
 pub use access::tags::DESCRIBING_TAGS;
-pub use access::{ALL_RESOURCES, Budgeted, is_about_access, over_budget, sort_actions};
+pub use access::{Budgeted, is_about_access, over_budget, sort_actions};
 pub use approvals::{add_required_approvals, are_recorded};
 pub use change_limits::{ExceededLimit, kept_replacements};
 pub use custom_rules::{Denial, NoRuleEngine, RuleEngine, RuleResult};
 pub use describe::{Described, Descriptions, describe};
-pub use description::{ANY_HOLDER, Description};
+pub use description::Description;
 pub use hidden_values::HiddenValues;
 pub use judge::{Assessment, OfflineContext, ParsedPlan, judge, judge_offline};
-pub use object_name::ObjectName;
+pub use object_name::name_target;
 pub use plan_rules::option_findings;
 pub use plangate_resources::{GuardContext, Installation};
 pub use sentence::Sentence;

@@ -11,7 +11,9 @@ mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_findings::{Detail, Finding, FindingCode, FindingRecord, MissingPermission, PermissionObstacle, code};
+use plangate_findings::{
+    Detail, Finding, FindingCode, FindingRecord, MissingPermission, PermissionObstacle, Text, text,
+};
 use plangate_plan::document::PlanDocument;
 
 use self::roles::{readable_roles, role_of};
@@ -83,16 +85,17 @@ pub(crate) fn describe(finding: &FindingRecord) -> Option<Description> {
         }
     };
     let name = |action: &String| match action.strip_suffix(":*") {
-        Some(service) => format!("any write action of {}", code(service)),
-        None => code(action),
+        Some(service) => text!("any write action of {service}", service = Text::name(service)),
+        None => Text::name(action),
     };
-    let action = Vec::from_iter(actions.iter().map(name)).join(" or ");
+    let action =
+        actions.iter().map(name).reduce(|some, next| text!("{some} or {next}", some, next)).unwrap_or_default();
 
     let text = say!(
         "missing-permission",
-        "The apply role cannot call {action}, which {address} needs",
+        "The apply role cannot call {action}~, which {address} needs",
         action,
-        address = code(finding.address.as_deref()?)
+        address = Text::name(finding.address.as_deref()?)
     );
     Some(Description::graded(text, []).with_remedy(Sentence::new("allow", &[&(obstacle as u8)], remedy)))
 }

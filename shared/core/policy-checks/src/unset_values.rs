@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use plangate_findings::{Text, text};
 use plangate_plan::address::block_of_address;
 use plangate_plan::document::{PlanDocument, Reference};
 use plangate_plan::path;
@@ -11,7 +12,7 @@ use plangate_redacted_plan::{Attribute, RedactedPlan, Shown};
 use crate::access::PLACEMENT;
 use crate::access::definitions::{Definition, DefinitionKind};
 use crate::blocking_rules::BlockingRules;
-use crate::object_name::ObjectName;
+use crate::object_name::name_resource;
 use crate::reference_types::{fits, proven};
 use crate::sentence::Sentence;
 use crate::subject::Resource;
@@ -80,18 +81,22 @@ pub fn risk_of_default(resource: &Resource<'_>, name: &str, gaps: Option<&Config
     let risk = match (resource.kind.as_ref(), name) {
         _ if is_launched => return None,
         (kind, "associate_public_ip_address") if kind.contains("_instance") => {
-            "gets a public IP address if its subnet assigns one"
+            "{OBJECT} gets a public IP address if its subnet assigns one"
         }
         ("aws_vpc_endpoint", "security_group_ids") if !has_interfaces(resource) => return None,
         (_, "vpc_security_group_ids" | "security_group_ids") if !has_groups => {
-            "joins the default security group of its VPC"
+            "{OBJECT} joins|join the default security group of its|their VPC"
         }
-        ("aws_vpc_endpoint", "policy") => "lets every caller in its VPC use the whole service",
+        ("aws_vpc_endpoint", "policy") => "{OBJECT} lets|let every caller in its|their VPC use the whole service",
         _ => return None,
     };
-    let object = ObjectName::from_resource(resource).to_string();
-    let effect = plangate_base::display::capital(&format!("{object} {risk}"));
-    Some(Sentence::new("unset", &[&object, &name], format!("{effect}: `{name}` is not set")))
+    let object = Text::from(name_resource(resource));
+    let effect = Text::from_template(risk, &[("OBJECT", &object)]);
+    Some(Sentence::new(
+        "unset",
+        &[&object, &name],
+        text!("{effect}~: {name} is not set", effect, name = Text::name(name)),
+    ))
 }
 
 /// A gateway endpoint, which is the default, is only a target of routes.

@@ -77,7 +77,7 @@ impl GroupSummary {
         let names = WorkspaceNames::new(runs.iter().map(|run| run.workspace).collect());
         let findings = merged_findings(runs, |_| ());
         // Findings that count as one can have other names in each workspace.
-        let rows = if runs.len() > 1 { merged_findings(runs, Finding::templates) } else { findings.clone() };
+        let rows = if runs.len() > 1 { merged_findings(runs, Finding::to_texts) } else { findings.clone() };
         let recorded = Vec::from_iter(findings.into_iter().filter(|merged| merged.finding.is_recorded()));
         let judgements = || runs.iter().map(|run| run.judgement);
         let unlisted = judgements().map(|one| one.verdict.severities.beyond(severities(one.findings())));

@@ -62,6 +62,7 @@ mod unreviewable;
 mod upstream;
 mod verdict_line;
 mod verdicts;
+mod warning;
 mod what_changes;
 
 use std::collections::BTreeSet;
@@ -100,6 +101,7 @@ pub use unreviewable::UnreviewableWarning;
 pub use upstream::{already_followed, upstream_differences};
 pub use verdict_line::{VerdictCounts, VerdictLine};
 pub use verdicts::{PlanVerdicts, Verdict};
+pub use warning::Warning;
 pub use what_changes::WhatChanges;
 
 impl Overview {

@@ -263,7 +263,7 @@ pub struct Overview {
     /// The values that are unknown until apply. Their texts are not inert yet.
     pub unknown: UnknownValues,
     /// For each limit, a sentence with the values that it has kept from being predicted.
-    pub prediction_limits: Vec<String>,
+    pub prediction_limits: Vec<crate::Warning>,
     /// The groups of instances that are replaced, although no resource of the plan is.
     pub refreshes: Vec<InstanceRefresh>,
     /// The `moved` blocks that findings advise, each with several lines.

@@ -1,8 +1,7 @@
 //! What people call resources: "table `ledger`", "a VPC", "2 EKS clusters".
 
-use plangate_findings::code;
+use plangate_findings::ObjectName;
 use plangate_plan::address::steps_of_address;
-use plangate_policy_checks::ObjectName;
 use plangate_policy_checks::index::{Directory, Entry, Owner};
 
 /// These begin with a consonant when they are spoken.
@@ -19,11 +18,14 @@ pub(crate) fn of_entry(entry: &Entry) -> String {
 
 /// The name of a resource in backticks, or else a short form of its address.
 pub(crate) fn name(entry: &Entry, directory: &Directory) -> String {
-    directory.unique_name(entry).map_or_else(|| code(&short_address(&entry.address)), code)
+    object(entry, directory).name_to_text().to_string()
 }
 
 pub(crate) fn object(entry: &Entry, directory: &Directory) -> ObjectName {
-    ObjectName { noun: of_entry(entry), name: name(entry, directory) }
+    match directory.unique_name(entry) {
+        Some(name) => ObjectName::new(of_entry(entry), name),
+        None => ObjectName::new(of_entry(entry), &short_address(&entry.address)),
+    }
 }
 
 /// `None` if the owner is one of several.
@@ -31,7 +33,7 @@ pub(crate) fn owner(owner: Owner<'_>, directory: &Directory) -> Option<ObjectNam
     match owner {
         Owner::Known(entry) => Some(object(entry, directory)),
         Owner::Likely(_) => None,
-        Owner::Outside(kind, text) => Some(ObjectName { noun: of_type(kind), name: code(last_segment(text)) }),
+        Owner::Outside(kind, text) => Some(ObjectName::new(of_type(kind), last_segment(text))),
     }
 }
 

@@ -2,24 +2,29 @@
 
 use serde::{Deserialize, Serialize};
 
-use plangate_base::hashing::HashSet;
+use plangate_base::display::list_some;
+use plangate_base::hashing::{HashSet, distinct};
+use plangate_findings::code;
 use plangate_plan::path::top;
 
 use crate::fact::{Fact, FactKind, Weight};
 use crate::findings::{Explanation, Finding};
 use crate::model::Overview;
 use crate::places::{attribute_place, list_places};
-use crate::unreviewable::{UnreviewableWarning, to_fact};
+use crate::unreviewable::UnreviewableWarning;
+use crate::warning::Warning;
+
+const MAX_NAMED_SETTINGS: usize = 2;
 
 /// What a reader has to know of a plan, even without its diff.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct PlanWarnings {
-    redacted_access: Option<String>,
+    redacted_access: Option<Warning>,
     unknown_definitions: Option<UnreviewableWarning>,
-    unknown_settings: Option<String>,
+    unknown_settings: Option<Warning>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    prediction_limits: Vec<String>,
+    prediction_limits: Vec<Warning>,
     instance_refresh: Option<String>,
 }
 
@@ -36,15 +41,14 @@ impl PlanWarnings {
 
     /// The access changes that are redacted or unknown until apply.
     pub(crate) fn unreviewable(&self, can_plan_again: bool) -> Vec<Fact> {
-        let mut facts =
-            Vec::from_iter(self.redacted_access.iter().map(|text| to_fact("redacted", text, Weight::Danger)));
+        let mut facts = Vec::from_iter(self.redacted_access.iter().map(|one| one.to_fact("redacted", Weight::Danger)));
         if let Some(warning) = &self.unknown_definitions {
             let [headline, remedy] = warning.to_facts();
             facts.push(headline);
             facts.extend(can_plan_again.then_some(remedy));
         }
-        facts.extend(self.unknown_settings.iter().map(|text| to_fact("unknown", text, Weight::Notice)));
-        facts.extend(self.prediction_limits.iter().map(|text| to_fact("limit", text, Weight::Notice)));
+        facts.extend(self.unknown_settings.iter().map(|one| one.to_fact("unknown", Weight::Notice)));
+        facts.extend(self.prediction_limits.iter().map(|one| one.to_fact("limit", Weight::Notice)));
         facts
     }
 
@@ -57,12 +61,10 @@ impl PlanWarnings {
 
     pub(crate) fn texts_mut(&mut self) -> impl Iterator<Item = &mut String> {
         let Self { redacted_access, unknown_definitions, unknown_settings, prediction_limits, instance_refresh } = self;
-        let definitions = unknown_definitions.iter_mut().flat_map(|one| [&mut one.headline, &mut one.remedy]);
-        [redacted_access, unknown_settings, instance_refresh]
-            .into_iter()
-            .flatten()
-            .chain(definitions)
-            .chain(prediction_limits)
+        let definitions =
+            unknown_definitions.iter_mut().flat_map(|one| [one.headline.long_part_mut(), &mut one.remedy]);
+        let others = redacted_access.iter_mut().chain(unknown_settings).chain(prediction_limits);
+        others.map(Warning::long_part_mut).chain(definitions).chain(instance_refresh)
     }
 }
 
@@ -82,14 +84,23 @@ pub(crate) fn unreviewable_subjects<'f>(
 }
 
 /// The access changes that cannot be reviewed, and that are no policy, network rule or container definition.
-fn other_unreviewable(overview: &Overview, explanation: &Explanation) -> Option<String> {
+fn other_unreviewable(overview: &Overview, explanation: &Explanation) -> Option<Warning> {
     let mut named = HashSet::default();
     named.extend(unreviewable_definitions(overview).flat_map(|(address, path)| [(address, top(path)), (address, "")]));
     let others = unreviewable_subjects(explanation.recorded()).filter(|place| named.insert(*place));
 
-    let places = list_places(others.map(|(address, path)| attribute_place(address, path)));
-    let text = format!("an access setting cannot be reviewed, because it is unknown until apply or redacted: {places}");
-    (!places.is_empty()).then_some(text)
+    let others: Vec<_> = others.collect();
+    let names = distinct(others.iter().map(|(address, path)| code(if path.is_empty() { address } else { top(path) })));
+    let subject = match names.len() {
+        0 => return None,
+        1 => "it is",
+        _ => "they are",
+    };
+    let text = format!(
+        "{} cannot be reviewed, because {subject} unknown until apply or redacted",
+        list_some(names, MAX_NAMED_SETTINGS)
+    );
+    Some(Warning::new(text, list_places(others.iter().map(|(address, path)| attribute_place(address, path)))))
 }
 
 /// The redacted changes, unless all of them are about access.

@@ -39,8 +39,8 @@ impl Judgement {
         }
         context.directory.into_iter().for_each(|directory| judgement.root_at(directory));
         judgement.link(files_url(run).as_deref());
-        for finding in judgement.effects.iter_mut().filter(|_| run.looks_for_drift()) {
-            finding.headline = finding.headline.replacen("This apply ", "The next apply ", 1);
+        if run.looks_for_drift() {
+            judgement.effects.iter_mut().for_each(Finding::defer_to_next_apply);
         }
         judgement
     }

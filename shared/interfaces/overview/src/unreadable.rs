@@ -8,6 +8,7 @@ use plangate_redacted_plan::RedactedChanges;
 
 use crate::model::{Overview, Unreadable};
 use crate::places::{attribute_place, list_places};
+use crate::warning::Warning;
 
 impl Unreadable {
     /// Where it is: `aws_iam_role.deploy (assume_role_policy)`.
@@ -53,9 +54,9 @@ impl Overview {
 
         let limits = completion.limited.iter().map(|(limit, places)| {
             let places = list_places(places.iter().map(|(address, name)| attribute_place(address, name)));
-            format!(
-                "not predicted, because of the limit on {} (docs/reference/limits.md#findings): {places}",
-                limit.name()
+            Warning::new(
+                format!("not predicted, because of the limit on {} (docs/reference/limits.md#findings)", limit.name()),
+                places,
             )
         });
         self.prediction_limits = limits.collect();
@@ -68,10 +69,10 @@ impl Overview {
     }
 
     /// The policies and network rules among them, for the first lines.
-    pub fn unreadable_access(&self) -> Option<String> {
+    pub fn unreadable_access(&self) -> Option<Warning> {
         let about_access = self.unreadable.partition_point(|one| one.is_access);
         let about_access = self.unreadable.get(..about_access).filter(|all| !all.is_empty())?;
-        Some(format!("an access change is redacted and cannot be reviewed: {}", places(about_access)))
+        Some(Warning::new("an access change is redacted and cannot be reviewed", places(about_access)))
     }
 }
 

@@ -9,12 +9,13 @@ use serde::{Deserialize, Serialize};
 
 use crate::fact::{Fact, FactKind, Weight};
 use crate::places::{attribute_place, list_places};
+use crate::warning::Warning;
 
 /// What cannot be reviewed, and how to get a plan in which it can. Both texts are safe to print.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UnreviewableWarning {
     /// `1 policy cannot be reviewed, because it is unknown until apply: a.b (policy)`
-    pub headline: String,
+    pub headline: Warning,
     /// The way out.
     pub remedy: String,
 }
@@ -34,7 +35,7 @@ impl UnreviewableWarning {
         };
         let places =
             list_places(values.iter().map(|value| attribute_place(&value.location.address, &value.location.path)));
-        let headline = format!("{}, because {subject} unknown until apply: {places}", summary(values)?);
+        let headline = Warning::new(format!("{}, because {subject} unknown until apply", summary(values)?), places);
 
         // Targeting one of these would apply an unreviewable value.
         let affected: BTreeSet<&String> = values.iter().map(|value| &value.location.address).collect();
@@ -56,19 +57,14 @@ impl UnreviewableWarning {
 
     /// The headline and the remedy, as lines of a first screen.
     pub fn to_facts(&self) -> [Fact; 2] {
-        [to_fact("unknown", &self.headline, Weight::Notice), to_fact("to review", &self.remedy, Weight::Plain)]
+        let remedy = Fact::new("to review", &self.remedy, Weight::Plain).with_kind(FactKind::Unreviewable);
+        [self.headline.to_fact("unknown", Weight::Notice), remedy]
     }
 
     /// The warning as one paragraph.
     pub fn to_note(&self) -> String {
         format!("Warning: {}. {}.", self.headline, self.remedy)
     }
-}
-
-/// The addresses of a warning follow its colon, and can be folded.
-pub(crate) fn to_fact(label: &'static str, text: &str, weight: Weight) -> Fact {
-    let place = text.split_once(": ").map(|(warning, _)| warning.to_owned()).unwrap_or_default();
-    Fact { place, ..Fact::new(label, text, weight).with_kind(FactKind::Unreviewable) }
 }
 
 /// `2 policies and 1 network rule cannot be reviewed`, unless `values` is empty.

@@ -135,13 +135,13 @@ summaries:
   - {types: [aws_cloudwatch_log_subscription_filter], part_of: {log_group_name: aws_cloudwatch_log_group}, described_by: [destination_arn]}
 
 access_sentences:
-  - {attribute: role_arn, may_be: administrative, claim: role, text: "<The object> uses role {role_arn}"}
-  - {attribute: service_role, may_be: administrative, claim: role, text: "<The object> uses role {service_role}"}
-  - {attribute: iam_role_arn, may_be: administrative, claim: role, text: "<The object> uses role {iam_role_arn}"}
-  - {attribute: execution_role_arn, may_be: administrative, claim: role, text: "<The object> uses role {execution_role_arn}"}
-  - {attribute: monitoring_role_arn, may_be: administrative, claim: monitoring-role, text: "<The database> uses monitoring role {monitoring_role_arn}"}
+  - {attribute: role_arn, may_be: administrative, claim: role, text: "<The object> uses|use role {role_arn}"}
+  - {attribute: service_role, may_be: administrative, claim: role, text: "<The object> uses|use role {service_role}"}
+  - {attribute: iam_role_arn, may_be: administrative, claim: role, text: "<The object> uses|use role {iam_role_arn}"}
+  - {attribute: execution_role_arn, may_be: administrative, claim: role, text: "<The object> uses|use role {execution_role_arn}"}
+  - {attribute: monitoring_role_arn, may_be: administrative, claim: monitoring-role, text: "<The database> uses|use monitoring role {monitoring_role_arn}"}
   - {types: [aws_elasticache_*], attribute: security_group_ids, may_be: public, claim: cache-groups,
-     text: "<The cache> joins security group {security_group_ids}"}
+     text: "<The cache> joins|join security group {security_group_ids}"}
 
 # The `ignored` rules are for names that have another meaning.
 harms:
@@ -350,7 +350,7 @@ harms:
 
   - {reason: access-lost, subject: "{} leaves a security group, and loses what that allows", change: fewer,
      paths: [security_group_ids, vpc_security_group_ids, network_configuration.security_groups, .security_groups]}
-  - {reason: access-lost, subject: "{} loses a role", change: fewer, paths: [.iam_roles]}
+  - {reason: access-lost, subject: "{} loses|lose a role", change: fewer, paths: [.iam_roles]}
   - {types: [aws_*route_table_association], reason: access-lost, subject: "{} switches to another route table", change: changes,
      paths: [.route_table_id]}
 

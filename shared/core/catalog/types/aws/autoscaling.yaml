@@ -20,7 +20,7 @@ aws_autoscaling_group:
     - {reason: service-stopped, subject: Minimum capacity, change: {falls: 3}, paths: [min_size]}
     - {reason: service-stopped, subject: Load balancing, change: fewer, paths: [.load_balancers, .target_group_arns, .traffic_source]}
     - {reason: service-stopped, subject: Suspended processes, change: more, paths: [.suspended_processes]}
-    - {reason: service-disrupted, subject: "{} will match different requests", change: {loses: []}, paths: [.target_group_arns]}
+    - {reason: service-disrupted, subject: "{} will|will match different requests", change: {loses: []}, paths: [.target_group_arns]}
   constraints:
     - {id: size-range, if: {min_size: {above: max_size}}, text: "`min_size` cannot exceed `max_size`"}
   unsent:

@@ -22,7 +22,7 @@ aws_cloudfront_distribution:
     - {reason: access-lost, subject: "{} no longer signs its requests to an origin", change: emptied, paths: [origin_access_control_id]}
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: [domain_name, origin_path]}, paths: [.origin]}
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []}, paths: [target_origin_id]}
-    - {reason: service-disrupted, subject: "{} will match different requests", change: {loses: []}, paths: [.aliases]}
+    - {reason: service-disrupted, subject: "{} will|will match different requests", change: {loses: []}, paths: [.aliases]}
   constraints:
     - {id: certificate-region, if: {viewer_certificate.acm_certificate_arn: {all: [{matches: '^arn:aws:acm:'}, {not: {matches: ':us-east-1:'}}]}},
       text: "`acm_certificate_arn` must name a certificate in us-east-1"}

@@ -2,7 +2,7 @@ aws_docdb_cluster:
   name: {scope: region, attributes: [cluster_identifier], ignore_case: [cluster_identifier], second_creation: fails}
   access: attributes
   access_sentences:
-    - {attribute: vpc_security_group_ids, may_be: public, text: "<The database> joins security group {vpc_security_group_ids}"}
+    - {attribute: vpc_security_group_ids, may_be: public, text: "<The database> joins|join security group {vpc_security_group_ids}"}
   unset_with: {vpc_security_group_ids: [global_cluster_identifier, restore_to_point_in_time, snapshot_identifier]}
   harms:
     - {reason: service-stopped, subject: Major upgrade with downtime, change: major, paths: [.engine_version]}

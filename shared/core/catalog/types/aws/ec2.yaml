@@ -145,7 +145,7 @@ aws_ec2_managed_prefix_list:
   access_rules: {targets: [address_family], attributes: {entry: ranges}, harmless: [max_entries, name, version]}
   unset: [entry]
   harms:
-    - {reason: access-lost, subject: "{} loses a network", change: {loses: [cidr]}, paths: [.entry]}
+    - {reason: access-lost, subject: "{} loses|lose a network", change: {loses: [cidr]}, paths: [.entry]}
   readings: [version]
 
 aws_ec2_managed_prefix_list_entry:
@@ -222,7 +222,7 @@ aws_ec2_transit_gateway_vpc_attachment:
   access_sentences:
     - {may_be: public, text: "Attaches the VPC[ {vpc_id}] to a transit gateway[, {transit_gateway_id}]"}
   harms:
-    - {reason: access-lost, subject: "{} loses a network", change: fewer, paths: [.subnet_ids]}
+    - {reason: access-lost, subject: "{} loses|lose a network", change: fewer, paths: [.subnet_ids]}
 
 aws_ec2_transit_gateway_vpc_attachment_accepter: {access: grant}
 
@@ -249,10 +249,10 @@ aws_instance:
   results: {id: "i-{generated}", arn: "arn:{partition}:ec2:{region}:{account}:instance/{id}"}
   access: attributes
   access_sentences:
-    - {attribute: iam_instance_profile, may_be: administrative, text: "<The instance> uses instance profile {iam_instance_profile}"}
+    - {attribute: iam_instance_profile, may_be: administrative, text: "<The instance> uses|use instance profile {iam_instance_profile}"}
   unset_with: {iam_instance_profile: [launch_template], security_groups: [launch_template]}
   harms:
-    - {reason: access-lost, subject: "{} loses a role", change: emptied, paths: [.iam_instance_profile]}
+    - {reason: access-lost, subject: "{} loses|lose a role", change: emptied, paths: [.iam_instance_profile]}
     - {reason: service-disrupted, subject: Restart, change: restarts, paths: [.instance_type, .user_data, .user_data_base64]}
   deletion:
     fails:
@@ -285,9 +285,9 @@ aws_launch_template:
   access: attributes
   access_sentences:
     - {attribute: iam_instance_profile, may_be: administrative,
-       text: "<The template> uses instance profile {iam_instance_profile.name,iam_instance_profile.arn}"}
+       text: "<The template> uses|use instance profile {iam_instance_profile.name,iam_instance_profile.arn}"}
   harms:
-    - {reason: access-lost, subject: "{} loses a role", change: emptied, paths: [.iam_instance_profile]}
+    - {reason: access-lost, subject: "{} loses|lose a role", change: emptied, paths: [.iam_instance_profile]}
   constraints:
     - {id: groups-twice, if: {count(network_interfaces): {above: 0}, vpc_security_group_ids: set}, severity: medium,
       text: "with `network_interfaces`, an instance cannot launch with `vpc_security_group_ids`", fix: "Move the groups into the interface."}

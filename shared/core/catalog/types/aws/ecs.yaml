@@ -24,7 +24,7 @@ aws_ecs_service:
   access_sentences:
     - {attribute: network_configuration, if: {network_configuration.assign_public_ip: true}, grade: public, may_be: any,
        text: The tasks of <the service> get public IP addresses}
-    - {attribute: network_configuration, may_be: public, text: "<The service> joins security group {network_configuration.security_groups}"}
+    - {attribute: network_configuration, may_be: public, text: "<The service> joins|join security group {network_configuration.security_groups}"}
     - {attribute: enable_execute_command, if: {enable_execute_command: true}, may_be: administrative,
        text: <The service> allows shells in its containers (ECS Exec)}
   unset: [iam_role]
@@ -34,7 +34,7 @@ aws_ecs_service:
        paths: [capacity_provider_strategy.capacity_provider]}
     - {reason: service-stopped, subject: Load balancing, change: fewer, paths: [.load_balancer, .vpc_lattice_configurations]}
     - {reason: service-stopped, subject: Service discovery, change: fewer, paths: [.service_registries, .service_connect_configuration]}
-    - {reason: service-disrupted, subject: "{} will match different requests", change: {loses: [target_group_arn]}, paths: [.load_balancer]}
+    - {reason: service-disrupted, subject: "{} will|will match different requests", change: {loses: [target_group_arn]}, paths: [.load_balancer]}
   needs:
     - {id: traffic, each: load_balancer, groups: .network_configuration.security_groups, to: target_group_arn, ports: [container_port]}
     - {id: commands, if: {enable_execute_command: true}, role: task_definition>aws_ecs_task_definition.task_role_arn, to: enable_execute_command,
@@ -73,8 +73,8 @@ aws_ecs_task_definition:
     arn: "{arn_without_revision}:{generated}"
   access: attributes
   access_sentences:
-    - {attribute: task_role_arn, may_be: administrative, text: "<The task definition> runs as role {task_role_arn}"}
-    - {attribute: execution_role_arn, may_be: administrative, text: "<The task definition> uses execution role {execution_role_arn}"}
+    - {attribute: task_role_arn, may_be: administrative, text: "<The task definition> runs|run as role {task_role_arn}"}
+    - {attribute: execution_role_arn, may_be: administrative, text: "<The task definition> uses|use execution role {execution_role_arn}"}
   harms:
     - {change: ignored, keys: [environment, dockerLabels, options, secrets, secretOptions]}
     - {reason: monitoring-reduced, subject: Logging, change: emptied, keys: [logConfiguration]}

@@ -46,7 +46,7 @@ aws_eks_node_group:
   name: {scope: region, attributes: [cluster_name, node_group_name], second_creation: fails}
   access: attributes
   access_sentences:
-    - {attribute: node_role_arn, may_be: administrative, text: "<The node group> uses role {node_role_arn}"}
+    - {attribute: node_role_arn, may_be: administrative, text: "<The node group> uses|use role {node_role_arn}"}
   harms:
     - {reason: safeguard-removed, subject: On-demand capacity, change: {down: [[ON_DEMAND, FARGATE], [SPOT, FARGATE_SPOT]]},
        paths: [.capacity_type]}

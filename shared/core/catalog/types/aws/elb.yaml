@@ -5,7 +5,7 @@ aws_elb:
   name: {scope: region, attributes: [name], second_creation: either}
   access: exposes
   access_sentences:
-    - {if: {internal: false}, grade: public, claim: public-balancer, text: <The load balancer> is reachable from the internet}
+    - {if: {internal: false}, grade: public, claim: public-balancer, text: <The load balancer> is|are reachable from the internet}
     - {if: {internal: true}, grade: further-actions, claim: internal-balancer, text: "Creates an internal load balancer[, {name}]"}
     - {may_be: public, claim: balancer, text: "Creates a load balancer[ {name}], which is public unless `internal` is set"}
   harms:
@@ -28,7 +28,7 @@ aws_lb:
   results: {dns_name: "{generated}"}
   access: exposes
   access_sentences:
-    - {if: {internal: false}, grade: public, claim: public-balancer, text: <The load balancer> is reachable from the internet}
+    - {if: {internal: false}, grade: public, claim: public-balancer, text: <The load balancer> is|are reachable from the internet}
     - {if: {internal: true}, grade: further-actions, claim: internal-balancer, text: "Creates an internal load balancer[, {name}]"}
     - {may_be: public, claim: balancer, text: "Creates a load balancer[ {name}], which is public unless `internal` is set"}
   harms:
@@ -60,7 +60,7 @@ aws_lb_listener:
     - {reason: safeguard-removed, subject: Encryption, change: {down: [[HTTPS, TLS, SSL], [HTTP, TCP]]}, paths: [.protocol]}
     - {reason: service-stopped, subject: Traffic, change: {down: [[forward], [fixed-response]]}, paths: ["*action.type"]}
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: [arn, target_group_arn]}, paths: [.default_action]}
-    - {reason: service-disrupted, subject: "{} will match different requests", change: changes, paths: [.port]}
+    - {reason: service-disrupted, subject: "{} will|will match different requests", change: changes, paths: [.port]}
   constraints:
     - {id: no-certificate, if: {protocol: [HTTPS, TLS], certificate_arn: unset}, text: "HTTPS and TLS need a `certificate_arn`"}
     - {id: needless-certificate, if: {protocol: [HTTP, TCP, UDP, TCP_UDP], certificate_arn: set}, text: "only HTTPS and TLS take a `certificate_arn`"}
@@ -97,7 +97,7 @@ aws_lb_listener_rule:
   harms:
     - {reason: service-stopped, subject: Traffic, change: {down: [[forward], [fixed-response]]}, paths: ["*action.type"]}
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: [arn, target_group_arn]}, paths: [.action]}
-    - {reason: service-disrupted, subject: "{} will match different requests", change: {loses: [values]}, paths: [.condition]}
+    - {reason: service-disrupted, subject: "{} will|will match different requests", change: {loses: [values]}, paths: [.condition]}
   constraints:
     - {id: too-many-paths, if: {count(condition.path_pattern.values): {above: 5}}, text: "a rule's conditions can have at most five `values`"}
     - {id: oidc-optional, reason: made-public, was: {action.authenticate_oidc.on_unauthenticated_request: [authenticate, deny]},
@@ -115,7 +115,7 @@ aws_lb_target_group:
   id_repeats: arn
   access: none
   harms:
-    - {reason: service-disrupted, subject: "{} gets a different health check", change: changes, paths: [health_check.port, health_check.protocol]}
+    - {reason: service-disrupted, subject: "{} gets|get a different health check", change: changes, paths: [health_check.port, health_check.protocol]}
   constraints:
     - {id: check-timeout, each: health_check, if: {.protocol: [HTTP, HTTPS], interval: {above: 0}, timeout: {not: {below: interval}}},
       text: "the health check's `timeout` must be below its `interval`"}
@@ -133,7 +133,7 @@ aws_lb_target_group_attachment:
     second_creation: overwrites
   access: grant
   access_sentences:
-    - {may_be: public, text: "<The target group> gets a new target[, {target_id}][, on port {port}]"}
+    - {may_be: public, text: "<The target group> gets|get a new target[, {target_id}][, on port {port}]"}
   needs:
     - {id: traffic, groups: target_id>aws_instance.vpc_security_group_ids, to: target_group_arn, ports: [port, target_group_arn>aws_lb_target_group.port],
       who: target_id>aws_instance}

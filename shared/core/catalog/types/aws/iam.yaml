@@ -54,9 +54,9 @@ aws_iam_instance_profile:
   access: object
   access_rules: {targets: [name, name_prefix, path], attributes: {role: grant}}
   access_sentences:
-    - {attribute: role, may_be: administrative, text: "<The instance profile> gives instances role {role}"}
+    - {attribute: role, may_be: administrative, text: "<The instance profile> gives|give instances role {role}"}
   harms:
-    - {reason: access-lost, subject: "{} loses a role", change: emptied, paths: [.role]}
+    - {reason: access-lost, subject: "{} loses|lose a role", change: emptied, paths: [.role]}
 
 aws_iam_openid_connect_provider:
   name: {scope: account, attributes: [url], second_creation: fails}

@@ -43,8 +43,8 @@ aws_lambda_function:
     invoke_arn: "arn:{partition}:apigateway:{region}:lambda:path/2015-03-31/functions/{arn}/invocations"
   access: attributes
   access_sentences:
-    - {attribute: role, may_be: administrative, text: "<The function> runs as role {role}"}
-    - {attribute: vpc_config, grade: further-actions, text: "<The function> joins security group {vpc_config.security_group_ids}"}
+    - {attribute: role, may_be: administrative, text: "<The function> runs|run as role {role}"}
+    - {attribute: vpc_config, grade: further-actions, text: "<The function> joins|join security group {vpc_config.security_group_ids}"}
   harms:
     - {reason: service-stopped, subject: Memory, change: {falls: 10}, paths: [.memory_size]}
     - {reason: service-stopped, subject: The timeout, change: {falls: 10}, paths: [.timeout]}

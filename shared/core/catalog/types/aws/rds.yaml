@@ -16,7 +16,7 @@ aws_db_instance:
   results: {resource_id: "db-{generated}", id: "{resource_id}", address: "{generated}", endpoint: "{generated}"}
   access: attributes
   access_sentences:
-    - {attribute: vpc_security_group_ids, may_be: public, text: "<The database> joins security group {vpc_security_group_ids}"}
+    - {attribute: vpc_security_group_ids, may_be: public, text: "<The database> joins|join security group {vpc_security_group_ids}"}
     - {attribute: iam_database_authentication_enabled, if: {iam_database_authentication_enabled: true}, may_be: any,
        text: Enables IAM authentication for <the database>}
   unset: [monitoring_role_arn]
@@ -25,7 +25,7 @@ aws_db_instance:
     - {reason: safeguard-removed, subject: Storage autoscaling, change: zero, paths: [.max_allocated_storage]}
     - {reason: service-stopped, subject: Major upgrade with downtime, change: major, paths: [.engine_version]}
     - {reason: access-lost, subject: "{} no longer lets IAM identities sign in", change: turned-off, paths: [.iam_database_authentication_enabled]}
-    - {reason: service-disrupted, subject: "{} gets a new endpoint", change: changes, paths: [.identifier]}
+    - {reason: service-disrupted, subject: "{} gets|get a new endpoint", change: changes, paths: [.identifier]}
     - {reason: service-disrupted, subject: Major upgrade, change: upgrade, paths: [.engine_version]}
     - {reason: service-disrupted, subject: Restart, change: restarts,
        paths: [.instance_class, .engine_version, .port, .ca_cert_identifier, .db_subnet_group_name]}
@@ -142,7 +142,7 @@ aws_rds_cluster:
   results: {cluster_resource_id: "cluster-{generated}", endpoint: "{generated}", reader_endpoint: "{generated}"}
   access: attributes
   access_sentences:
-    - {attribute: vpc_security_group_ids, may_be: public, text: "<The database> joins security group {vpc_security_group_ids}"}
+    - {attribute: vpc_security_group_ids, may_be: public, text: "<The database> joins|join security group {vpc_security_group_ids}"}
     - {attribute: iam_database_authentication_enabled, if: {iam_database_authentication_enabled: true}, may_be: any,
        text: Enables IAM authentication for <the database>}
   unset: [iam_roles, monitoring_role_arn]

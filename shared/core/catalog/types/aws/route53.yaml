@@ -36,8 +36,8 @@ aws_route53_record:
   access: attributes
   harms:
     - {reason: monitoring-reduced, subject: Health checks, change: emptied, paths: [.health_check_id]}
-    - {reason: service-disrupted, subject: "{} will point elsewhere", change: {loses: []}, paths: [.records]}
-    - {reason: service-disrupted, subject: "{} will point elsewhere", change: {loses: [name]}, paths: [.alias]}
+    - {reason: service-disrupted, subject: "{} will|will point elsewhere", change: {loses: []}, paths: [.records]}
+    - {reason: service-disrupted, subject: "{} will|will point elsewhere", change: {loses: [name]}, paths: [.alias]}
   constraints:
     - {id: cname-values, if: {type: CNAME, count(records): {above: 1}}, text: "a CNAME can have only one value in `records`"}
     - {id: cname-at-apex, if: {type: CNAME, name: {among: zone_id>aws_route53_zone.name}}, text: "a CNAME cannot have the zone's own `name`",
@@ -88,7 +88,7 @@ aws_route53_resolver_rule:
   access: none
   unset: [share_status]
   harms:
-    - {reason: service-disrupted, subject: "{} will point elsewhere", change: {loses: []}, paths: [target_ip.ip]}
+    - {reason: service-disrupted, subject: "{} will|will point elsewhere", change: {loses: []}, paths: [target_ip.ip]}
 
 aws_route53_resolver_rule_association:
   name: {scope: global, attributes: [resolver_rule_id, vpc_id], second_creation: either}
@@ -109,7 +109,7 @@ aws_route53_zone:
   results: {zone_id: "{generated}", id: "{zone_id}", arn: "arn:{partition}:route53:::hostedzone/{zone_id}"}
   access: none
   harms:
-    - {reason: access-lost, subject: "{} loses a network", change: {loses: [vpc_id]}, paths: [.vpc]}
+    - {reason: access-lost, subject: "{} loses|lose a network", change: {loses: [vpc_id]}, paths: [.vpc]}
   deletion:
     fails:
       - {because: contents, if: {force_destroy: unset}}

@@ -5,4 +5,4 @@ aws_route53domains_registered_domain:
   name: {scope: global, attributes: [domain_name], ignore_case: [domain_name], second_creation: overwrites}
   access: none
   harms:
-    - {reason: service-disrupted, subject: "{} will point elsewhere", change: {loses: [name]}, paths: [.name_server]}
+    - {reason: service-disrupted, subject: "{} will|will point elsewhere", change: {loses: [name]}, paths: [.name_server]}

@@ -37,7 +37,7 @@ aws_sns_topic_subscription:
   access: grant
   access_sentences:
     - {may_be: other-account, text: "Topic {topic_arn} will send its messages to {endpoint}"}
-    - {may_be: other-account, text: "<The topic> gets a new[ {protocol}] subscriber[, {endpoint}]"}
+    - {may_be: other-account, text: "<The topic> gets|get a new[ {protocol}] subscriber[, {endpoint}]"}
   needs:
     - {id: queue, service: sns.amazonaws.com, source: topic_arn>aws_sns_topic.arn, to: endpoint, type: aws_sqs_queue, actions: [sqs:SendMessage],
       who: topic_arn>aws_sns_topic, verb: send to}

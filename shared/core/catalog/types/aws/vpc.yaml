@@ -11,7 +11,7 @@ aws_default_route_table:
   access_rules: {attributes: {propagating_vgws: members, route: members}}
   access_sentences:
     - {attribute: route, may_be: public,
-       claim: routes, text: "<The route table> has routes to {route.cidr_block}, including one through {route.gateway_id,route.transit_gateway_id,route.vpc_peering_connection_id,route.nat_gateway_id}"}
+       claim: routes, text: "<The route table> has|have routes to {route.cidr_block}, including one through {route.gateway_id,route.transit_gateway_id,route.vpc_peering_connection_id,route.nat_gateway_id}"}
   unset: [route]
   setting_of: {attribute: default_route_table_id}
   harms:
@@ -129,7 +129,7 @@ aws_route_table:
   access_rules: {attributes: {propagating_vgws: members, route: members}}
   access_sentences:
     - {attribute: route, may_be: public,
-       claim: routes, text: "<The route table> has routes to {route.cidr_block}, including one through {route.gateway_id,route.transit_gateway_id,route.vpc_peering_connection_id,route.nat_gateway_id}"}
+       claim: routes, text: "<The route table> has|have routes to {route.cidr_block}, including one through {route.gateway_id,route.transit_gateway_id,route.vpc_peering_connection_id,route.nat_gateway_id}"}
   unset: [propagating_vgws, route]
 
 aws_route_table_association:
@@ -185,7 +185,7 @@ aws_vpc_dhcp_options_association:
   name: {scope: global, attributes: [vpc_id], second_creation: overwrites}
   access: none
   harms:
-    - {reason: service-disrupted, subject: "{} will point elsewhere", change: {loses: []}, paths: [.dhcp_options_id]}
+    - {reason: service-disrupted, subject: "{} will|will point elsewhere", change: {loses: []}, paths: [.dhcp_options_id]}
 
 aws_vpc_encryption_control:
   name: {scope: global, attributes: [vpc_id], second_creation: either}
@@ -196,9 +196,9 @@ aws_vpc_endpoint:
   access: attributes
   access_rules: {attributes: {policy: {document: everything}, security_group_ids: groups}, harmless: [cidr_blocks]}
   access_sentences:
-    - {attribute: security_group_ids, may_be: public, text: "<The endpoint> joins security group {security_group_ids}"}
+    - {attribute: security_group_ids, may_be: public, text: "<The endpoint> joins|join security group {security_group_ids}"}
   harms:
-    - {reason: access-lost, subject: "{} loses a network", change: {loses: []}, paths: [.route_table_ids]}
+    - {reason: access-lost, subject: "{} loses|lose a network", change: {loses: []}, paths: [.route_table_ids]}
   constraints:
     - {id: gateway-service, if: {vpc_endpoint_type: Gateway,
       service_name: {matches: '\.(ecr\.api|ecr\.dkr|ec2|kms|logs|monitoring|secretsmanager|sns|sqs|ssm|sts)$'}},

@@ -5,9 +5,9 @@ complete: true
 
 access_sentences:
   - {attribute: network_acls, if: {network_acls.default_action: Allow}, grade: public, may_be: any, claim: all-networks,
-     text: <The resource> admits traffic from all networks}
+     text: <The resource> admits|admit traffic from all networks}
   - {attribute: network_rule_set, if: {network_rule_set.default_action: Allow}, grade: public, may_be: any, claim: all-networks,
-     text: <The resource> admits traffic from all networks}
+     text: <The resource> admits|admit traffic from all networks}
 
 harms:
   - {reason: safeguard-removed, subject: The recovery window, change: turned-off, paths: [soft_delete_enabled]}
@@ -79,7 +79,7 @@ harms:
   - {types: [azurerm_*_backend_address_pool_association], reason: service-stopped, subject: Load balancing, change: deleted}
   - {types: [azurerm_*_flexible_server], reason: service-stopped, subject: Major upgrade with downtime, change: major, paths: [.version]}
 
-  - {reason: access-lost, subject: "{} can only be reached through private endpoints", severity: medium, change: set-off,
+  - {reason: access-lost, subject: "{} can|can only be reached through private endpoints", severity: medium, change: set-off,
      paths: [.public_network_access_enabled]}
   - {reason: access-lost, subject: "{} no longer accepts its keys", severity: medium, change: set-off,
      paths: [.shared_access_key_enabled, .local_auth_enabled, .local_authentication_enabled]}

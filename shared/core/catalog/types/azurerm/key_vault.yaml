@@ -9,7 +9,7 @@ azurerm_key_vault:
   harms:
     - {reason: access-lost, subject: "{} loses all its access policies", change: emptied,
        paths: [.access_policy]}
-    - {reason: access-lost, subject: "{} ignores its access policies, so only roles give access", change: turned-on,
+    - {reason: access-lost, subject: "{} ignores its access policies~, so only roles give access", change: turned-on,
        paths: [.rbac_authorization_enabled, .enable_rbac_authorization]}
 
 azurerm_key_vault_access_policy:

@@ -2,11 +2,11 @@ azurerm_storage_account:
   access: attributes
   access_sentences:
     - {attribute: allow_nested_items_to_be_public, if: {allow_nested_items_to_be_public: true}, grade: public, may_be: any,
-       text: <The account> allows public containers}
+       text: <The account> allows|allow public containers}
     - {attribute: shared_access_key_enabled, if: {shared_access_key_enabled: true}, may_be: any,
        text: <The account> gives full access to holders of its keys}
     - {attribute: network_rules, if: {network_rules.default_action: Allow}, grade: public, may_be: any, claim: all-networks,
-       text: <The resource> admits traffic from all networks}
+       text: <The resource> admits|admit traffic from all networks}
   harms:
     - {reason: safeguard-removed, subject: Redundancy, change: {down: [[RAGZRS, GZRS], [RAGRS, GRS], [ZRS], [LRS]]}, paths: [.account_replication_type]}
   deletion:
@@ -22,9 +22,9 @@ azurerm_storage_account_local_user: {access: grant}
 azurerm_storage_account_network_rules:
   access: either
   access_sentences:
-    - {if: {default_action: Allow}, grade: public, may_be: any, claim: all-networks, text: <The resource> admits traffic from all networks}
+    - {if: {default_action: Allow}, grade: public, may_be: any, claim: all-networks, text: <The resource> admits|admit traffic from all networks}
     - {attribute: default_action, if: {default_action: Allow}, grade: public, may_be: any, claim: all-networks,
-       text: <The resource> admits traffic from all networks}
+       text: <The resource> admits|admit traffic from all networks}
   constraints:
     - {id: denies-all, reason: access-lost, text: "no rule admits any network",
        if: {storage_account_id: set, ip_rules: unset, virtual_network_subnet_ids: unset, default_action: Deny}}

@@ -4,9 +4,9 @@
 complete: true
 
 harms:
-  - {types: [cloudflare_*access_policy], reason: access-widened, subject: "{} admits anyone", severity: critical, change: {gains: [bypass]},
+  - {types: [cloudflare_*access_policy], reason: access-widened, subject: "{} admits|admit anyone", severity: critical, change: {gains: [bypass]},
      paths: [.decision]}
-  - {types: [cloudflare_*access_policy], reason: access-widened, subject: "{} admits anyone", severity: critical, change: turned-on,
+  - {types: [cloudflare_*access_policy], reason: access-widened, subject: "{} admits|admit anyone", severity: critical, change: turned-on,
      paths: [include.everyone]}
 
   - {types: [cloudflare_*access_policy], reason: access-lost, subject: "{} blocks requests", change: {gains: [deny]}, paths: [.decision]}

@@ -54,9 +54,9 @@ cloudflare_dns_record:
   noun: DNS record
   access: attributes
   harms:
-    - {reason: safeguard-removed, subject: "{} no longer goes through Cloudflare, which reveals its origin and skips the firewall", change: turned-off,
+    - {reason: safeguard-removed, subject: "{} no longer goes through Cloudflare~, which reveals its origin and skips the firewall", change: turned-off,
        paths: [.proxied]}
-    - {reason: service-disrupted, subject: "{} will point elsewhere", change: {loses: []}, paths: [.content, .value]}
+    - {reason: service-disrupted, subject: "{} will|will point elsewhere", change: {loses: []}, paths: [.content, .value]}
 
 cloudflare_dns_zone_transfers_acl: {access: grant}
 cloudflare_dns_zone_transfers_incoming: {access: none}
@@ -95,7 +95,7 @@ cloudflare_list_item: {access: either}
 cloudflare_load_balancer:
   access: exposes
   harms:
-    - {reason: safeguard-removed, subject: "{} no longer goes through Cloudflare, which reveals its origin and skips the firewall", change: turned-off,
+    - {reason: safeguard-removed, subject: "{} no longer goes through Cloudflare~, which reveals its origin and skips the firewall", change: turned-off,
        paths: [.proxied]}
     - {reason: service-stopped, subject: Service, disables: true, change: turned-off, paths: [.enabled]}
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []}, paths: [.default_pools, .default_pool_ids]}
@@ -159,9 +159,9 @@ cloudflare_rate_limit: {access: limits}
 cloudflare_record:
   noun: DNS record
   harms:
-    - {reason: safeguard-removed, subject: "{} no longer goes through Cloudflare, which reveals its origin and skips the firewall", change: turned-off,
+    - {reason: safeguard-removed, subject: "{} no longer goes through Cloudflare~, which reveals its origin and skips the firewall", change: turned-off,
        paths: [.proxied]}
-    - {reason: service-disrupted, subject: "{} will point elsewhere", change: {loses: []}, paths: [.content, .value]}
+    - {reason: service-disrupted, subject: "{} will|will point elsewhere", change: {loses: []}, paths: [.content, .value]}
 
 cloudflare_regional_hostname: {access: none}
 cloudflare_regional_tiered_cache: {access: none}
@@ -299,7 +299,7 @@ cloudflare_zero_trust_tunnel_warp_connector: {access: grant}
 cloudflare_zone:
   access: none
   harms:
-    - {reason: safeguard-removed, subject: "{} no longer goes through Cloudflare, which reveals its origin and skips the firewall", change: turned-on,
+    - {reason: safeguard-removed, subject: "{} no longer goes through Cloudflare~, which reveals its origin and skips the firewall", change: turned-on,
        paths: [.paused]}
   deletion:
     remains:

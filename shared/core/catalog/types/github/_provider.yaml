@@ -19,10 +19,10 @@ harms:
   - {types: [github_branch_protection*], reason: safeguard-removed, subject: "{} lets more people bypass its rules", change: turned-off,
      paths: [.enforce_admins]}
   - {types: [github_*_ruleset], reason: safeguard-removed, subject: "{} lets more people bypass its rules", change: more, paths: [.bypass_actors]}
-  - {types: [github_*_ruleset], reason: safeguard-removed, subject: "{} allows force pushes or deletions", change: turned-off,
+  - {types: [github_*_ruleset], reason: safeguard-removed, subject: "{} allows|allow force pushes or deletions", change: turned-off,
      paths: [rules.non_fast_forward, rules.deletion]}
 
   - {types: [github_*_webhook], reason: service-stopped, subject: Service, disables: true, change: turned-off, paths: [.active, .enabled]}
 
-  - {types: [github_repository_collaborator*], reason: access-widened, subject: "{} gives administrative access", severity: high, change: {gains: [admin]},
+  - {types: [github_repository_collaborator*], reason: access-widened, subject: "{} gives|give administrative access", severity: high, change: {gains: [admin]},
      paths: [permission]}

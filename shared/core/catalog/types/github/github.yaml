@@ -45,7 +45,7 @@ github_branch_protection:
   access: limits
   harms:
     - {reason: safeguard-removed, subject: "{} protects other branches", change: changes, paths: [.pattern]}
-    - {reason: safeguard-removed, subject: "{} allows force pushes or deletions", change: turned-on, paths: [.allows_force_pushes, .allows_deletions]}
+    - {reason: safeguard-removed, subject: "{} allows|allow force pushes or deletions", change: turned-on, paths: [.allows_force_pushes, .allows_deletions]}
     - {reason: access-lost, subject: "{} makes its branches read-only", change: turned-on,
        paths: [.lock_branch]}
 
@@ -87,7 +87,7 @@ github_membership:
   access: grant
   setting_of: {attribute: username}
   harms:
-    - {reason: access-widened, subject: "{} gives administrative access", severity: critical, change: {gains: [admin]},
+    - {reason: access-widened, subject: "{} gives|give administrative access", severity: critical, change: {gains: [admin]},
        paths: [.role, .default_repository_permission]}
 
 github_organization_block: {access: limits}
@@ -105,7 +105,7 @@ github_organization_security_manager: {access: grant}
 github_organization_settings:
   access: either
   harms:
-    - {reason: access-widened, subject: "{} gives administrative access", severity: critical, change: {gains: [admin]},
+    - {reason: access-widened, subject: "{} gives|give administrative access", severity: critical, change: {gains: [admin]},
        paths: [.role, .default_repository_permission]}
     - {reason: access-lost, subject: "{} takes the base permission from all members", change: {down: [[admin, write, read], [none]]},
        paths: [.default_repository_permission]}
@@ -147,7 +147,7 @@ github_repository_environment:
   access: limits
   harms:
     - {reason: safeguard-removed, subject: Required review, change: emptied, paths: [.reviewers]}
-    - {reason: safeguard-removed, subject: "{} can be deployed from every branch", change: emptied, paths: [.deployment_branch_policy]}
+    - {reason: safeguard-removed, subject: "{} can|can be deployed from every branch", change: emptied, paths: [.deployment_branch_policy]}
 
 github_repository_environment_deployment_policy: {access: grant}
 github_repository_file: {access: none}
@@ -171,7 +171,7 @@ github_team_repository:
   access: grant
   setting_of: {attribute: repository, type: github_repository}
   harms:
-    - {reason: access-widened, subject: "{} gives administrative access", severity: high, change: {gains: [admin]}, paths: [permission]}
+    - {reason: access-widened, subject: "{} gives|give administrative access", severity: high, change: {gains: [admin]}, paths: [permission]}
 
 github_team_settings: {access: either}
 

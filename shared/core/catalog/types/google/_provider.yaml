@@ -8,9 +8,9 @@ access_sentences:
      claim: policy-rule, text: "Allows[ {direction}] traffic[ from {match.src_ip_ranges}][ on ports {match.layer4_configs.ports}]"}
   - {types: [google_logging_*_sink], may_be: other-account, claim: sink, text: "Sends logs to a destination[, {destination}]"}
   - {types: [google_compute_*instance_template], attribute: network_interface, if: {network_interface.access_config: set}, may_be: any,
-     claim: instance-address, text: <The instance> gets a public IP address}
+     claim: instance-address, text: <The instance> gets|get a public IP address}
   - {types: [google_compute_*instance_template], attribute: service_account, may_be: any,
-     claim: instance-account, text: "<The instance> runs as {service_account.email}[, with scopes {service_account.scopes}]"}
+     claim: instance-account, text: "<The instance> runs|run as {service_account.email}[, with scopes {service_account.scopes}]"}
 
 # The `ignored` rules are for names that have another meaning.
 harms:

@@ -20,7 +20,7 @@ google_cloud_run_v2_service:
   access_sentences:
     - {attribute: invoker_iam_disabled, if: {invoker_iam_disabled: true}, grade: public, may_be: any,
        text: Anyone can call <the resource> without authentication}
-    - {attribute: ingress, if: {ingress: INGRESS_TRAFFIC_ALL}, grade: public, may_be: any, text: <The service> becomes reachable from the internet}
+    - {attribute: ingress, if: {ingress: INGRESS_TRAFFIC_ALL}, grade: public, may_be: any, text: <The service> becomes|become reachable from the internet}
 
 google_cloud_run_v2_service_iam_binding: {access: grant}
 google_cloud_run_v2_service_iam_member: {access: grant}

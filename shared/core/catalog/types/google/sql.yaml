@@ -9,7 +9,7 @@ google_sql_database_instance:
   access: attributes
   access_rules: {harmless: [public_ip_address]}
   access_sentences:
-    - {attribute: settings, if: {settings.ip_configuration.ipv4_enabled: true}, grade: public, may_be: any, text: <The database> gets a public IP address}
+    - {attribute: settings, if: {settings.ip_configuration.ipv4_enabled: true}, grade: public, may_be: any, text: <The database> gets|get a public IP address}
   harms:
     - {reason: safeguard-removed, subject: Redundancy, change: {down: [[REGIONAL, STANDARD_HA], [ZONAL, BASIC]]}, paths: [availability_type]}
     - {reason: safeguard-removed, subject: Storage autoscaling, change: turned-off, paths: [disk_autoresize]}

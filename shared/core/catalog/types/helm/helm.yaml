@@ -16,9 +16,9 @@ helm_release:
        keys: [installCRDs, crds.enabled]}
     - {reason: service-stopped, subject: "{} no longer runs a component", change: set-off,
        keys: [controller.enabled, server.enabled, service.enabled, postgresql.enabled, mysql.enabled, mariadb.enabled, mongodb.enabled, redis.enabled]}
-    - {reason: access-widened, subject: "{} gets a load balancer, which is usually public", severity: high, change: {gains: [LoadBalancer]},
+    - {reason: access-widened, subject: "{} gets|get a load balancer~, which is usually public", severity: high, change: {gains: [LoadBalancer]},
        keys: [service.type]}
     - {reason: service-disrupted, subject: "{} gets a major upgrade of its chart", change: major, paths: [.version]}
-    - {reason: service-disrupted, subject: "{} will match different requests", change: {loses: [host, hostname, hosts]}, keys: [ingress]}
-    - {reason: service-disrupted, subject: "{} changes its volumes, which an existing workload rejects or loses", change: changes,
+    - {reason: service-disrupted, subject: "{} will|will match different requests", change: {loses: [host, hostname, hosts]}, keys: [ingress]}
+    - {reason: service-disrupted, subject: "{} changes its volumes~, which an existing workload rejects or loses", change: changes,
        keys: [persistence.storageClass, persistence.existingClaim]}

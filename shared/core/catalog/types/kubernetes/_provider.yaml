@@ -36,4 +36,4 @@ harms:
      paths: [backend, default_backend]}
   - {types: [kubernetes_ingress*], reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []},
      paths: [spec.ingress_class_name]}
-  - {types: [kubernetes_ingress*], reason: service-disrupted, subject: "{} will match different requests", change: {loses: [host]}, paths: [spec.rule]}
+  - {types: [kubernetes_ingress*], reason: service-disrupted, subject: "{} will|will match different requests", change: {loses: [host]}, paths: [spec.rule]}

@@ -118,7 +118,7 @@ kubernetes_network_policy_v1:
   access_sentences:
     - {may_be: any, text: "Adds a network policy[ for {spec.policy_types} traffic]"}
   harms:
-    - {reason: access-lost, subject: "{} admits less traffic", change: fewer, paths: [spec.ingress, spec.egress, ingress.from, egress.to]}
+    - {reason: access-lost, subject: "{} admits|admit less traffic", change: fewer, paths: [spec.ingress, spec.egress, ingress.from, egress.to]}
 
 kubernetes_node_taint: {access: none}
 
@@ -193,8 +193,8 @@ kubernetes_service_v1:
     - {reason: service-stopped, subject: Traffic, change: fewer, paths: [spec.port]}
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []},
        paths: [spec.selector, spec.external_name, port.target_port]}
-    - {reason: service-disrupted, subject: "{} will match different requests", change: {loses: [port]}, paths: [spec.port]}
-    - {reason: service-disrupted, subject: "{} will match different requests", change: {down: [[LoadBalancer], [NodePort], [ClusterIP]]}, paths: [spec.type]}
+    - {reason: service-disrupted, subject: "{} will|will match different requests", change: {loses: [port]}, paths: [spec.port]}
+    - {reason: service-disrupted, subject: "{} will|will match different requests", change: {down: [[LoadBalancer], [NodePort], [ClusterIP]]}, paths: [spec.type]}
 
 kubernetes_stateful_set_v1:
   aliases: [kubernetes_stateful_set]

@@ -4,7 +4,7 @@ vault_audit:
 
 vault_auth_backend:
   harms:
-    - {reason: service-disrupted, subject: "{} moves, so its clients cannot find it", change: changes, paths: [.path]}
+    - {reason: service-disrupted, subject: "{} moves~, so its clients cannot find it", change: changes, paths: [.path]}
 
 vault_generic_secret:
   deletion:
@@ -23,7 +23,7 @@ vault_kv_secret_v2:
 
 vault_mount:
   harms:
-    - {reason: service-disrupted, subject: "{} moves, so its clients cannot find it", change: changes, paths: [.path]}
+    - {reason: service-disrupted, subject: "{} moves~, so its clients cannot find it", change: changes, paths: [.path]}
   deletion:
     remains:
       - {data: lost, text: its secrets go with it}
@@ -36,16 +36,16 @@ vault_namespace:
 vault_policy:
   setting_of: {attribute: name}
   harms:
-    - {reason: access-widened, subject: "{} gives administrative access", severity: critical, change: {gains: [create, delete, read, sudo, update]},
+    - {reason: access-widened, subject: "{} gives|give administrative access", severity: critical, change: {gains: [create, delete, read, sudo, update]},
        keys: [.policy.all-paths]}
-    - {reason: access-widened, subject: "{} gives administrative access", severity: critical, change: {gains: [sudo]}, keys: [.policy.*]}
+    - {reason: access-widened, subject: "{} gives|give administrative access", severity: critical, change: {gains: [sudo]}, keys: [.policy.*]}
     - {reason: access-lost, subject: "{} no longer allows a path", change: emptied, keys: [.policy.*]}
     - {reason: access-lost, subject: "{} no longer allows a path", change: {gains: [deny]}, keys: [.policy.*]}
 
 vault_transit_secret_backend_key:
   harms:
     - {reason: safeguard-removed, subject: Data retention on deletion, change: turned-on, paths: [.deletion_allowed]}
-    - {reason: safeguard-removed, subject: "The key material of {} can be read, which cannot be undone", severity: critical, change: turned-on,
+    - {reason: safeguard-removed, subject: "The key material of {} can be read~, which cannot be undone", severity: critical, change: turned-on,
        paths: [.exportable, .allow_plaintext_backup]}
     - {reason: access-lost, subject: "{} no longer decrypts older data", change: changes, paths: [.min_decryption_version]}
   deletion:

@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::words::has_word;
-use plangate_findings::{Grade, Severity, code};
+use plangate_findings::{Grade, Severity, Text};
 use plangate_plan::value::Value;
 use serde_json::{Map, Value as Json};
 
@@ -103,7 +103,7 @@ impl Settings {
                 }
                 "drop" => self.confine(
                     container,
-                    say!("undropped", "Stops dropping capability {capability}", capability = code(&text)),
+                    say!("undropped", "Stops dropping capability {capability}", capability = Text::name(&text)),
                 ),
                 "runasnonroot" => self.confine(container, say!("allows-root", "Allows running as root")),
                 "user" | "runasuser" if !is_root => {
@@ -125,7 +125,7 @@ impl Settings {
             Some(name) => {
                 let text = of_container(
                     container,
-                    say!("log-driver", "Sends logs elsewhere with driver {driver}", driver = code(name)),
+                    say!("log-driver", "Sends logs elsewhere with driver {driver}", driver = Text::name(name)),
                 );
                 Description::graded(text, [Grade::OtherAccount])
             }
@@ -179,7 +179,7 @@ fn privilege(container: &str, name: &str, key: &str, value: &Value<'_>) -> Descr
         return unseen(name);
     }
     let all = codes(value.texts());
-    let field = |name: &str| value.get(name).text().map_or_else(|| all.clone(), code);
+    let field = |name: &str| value.get(name).text().map_or_else(|| all.clone(), Text::name);
     let text = match key {
         "privileged" => say!("privileged", "Enables privileged mode"),
         "user" | "runasuser" => say!("root", "Sets the user to root"),
@@ -197,8 +197,8 @@ fn privilege(container: &str, name: &str, key: &str, value: &Value<'_>) -> Descr
         "ipcmode" => say!("host-ipc", "Uses the host's IPC namespace"),
         "jobrolearn" | "taskrolearn" => say!("job-role", "Uses role {all}", all),
         "executionrolearn" => say!("job-execution-role", "Uses execution role {all}", all),
-        _ if all.is_empty() => say!("sets", "Sets {name}", name = code(name)),
-        _ => say!("sets-to", "Sets {name} to {all}", name = code(name), all),
+        _ if all.is_empty() => say!("sets", "Sets {name}", name = Text::name(name)),
+        _ => say!("sets-to", "Sets {name} to {all}", name = Text::name(name), all),
     };
     let description = graded(of_container(container, text));
     // Such a container controls its host, and with that all other containers there.
@@ -207,7 +207,7 @@ fn privilege(container: &str, name: &str, key: &str, value: &Value<'_>) -> Descr
 
 fn of_container(container: &str, mut text: Sentence) -> Sentence {
     if !container.is_empty() {
-        text.append(&say!("container", " for {name}", name = code(container)));
+        text.append(&say!("container", " for {name}", name = Text::name(container)));
     }
     text
 }
@@ -220,8 +220,8 @@ fn graded(text: Sentence) -> Description {
 fn unseen(name: &str) -> Description {
     let text = say!(
         "unseen-containers",
-        "May give containers privileges, secrets or mounts: {name} is unknown or redacted",
-        name = code(name)
+        "May give containers privileges, secrets or mounts~: {name} is unknown or redacted",
+        name = Text::name(name)
     );
     Description { is_certain: false, has_unseen_part: true, ..Description::ungraded(text) }
 }

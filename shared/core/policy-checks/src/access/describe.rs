@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use plangate_findings::{Grade, Severity, code};
+use plangate_findings::{Grade, Severity, Text, text};
 use plangate_plan::actions::Actions;
 use plangate_plan::network::{ListKind, Peers, Rule, is_outgoing};
 use plangate_plan::value::Value;
@@ -13,7 +13,7 @@ use crate::access::row_shape::permission;
 use crate::access::step_budget::StepBudget;
 use crate::access::table::{AccessType, AttributeRule, RowShape};
 use crate::access::{iam, network, table};
-use crate::description::{ANY_HOLDER, Description, OBJECT, codes};
+use crate::description::{Description, OBJECT, any_holder, codes};
 use crate::sentence::say;
 use crate::sides::{Change, without_unseen};
 
@@ -72,8 +72,10 @@ pub(crate) fn describe(
         let mut former = described(before, &Value::Null)?;
         if has_new_target && let Some(owner) = plangate_catalog::owner(kind) {
             // The finding is named after the new target.
-            let texts = former.iter_mut().flat_map(|one| one.text.texts_mut());
-            texts.for_each(|text| *text = text.replace(OBJECT, &format!("the former {}", owner.noun)));
+            for text in former.iter_mut().flat_map(|one| one.text.texts_mut()) {
+                text.substitute(&OBJECT, &text!("the former {noun}", noun = owner.noun));
+                text.make_singular();
+            }
         }
         all.extend(former);
         return Description::joined(all);
@@ -135,7 +137,7 @@ impl Subject<'_> {
                 let widest = self.permission(&Value::Null, &without_unseen(after)).and_then(Description::joined);
                 let Some(mut widest) = widest else { return Some(vec![graded]) };
                 let how = if after.get("source_arn").is_redacted() { "redacted" } else { "unknown until apply" };
-                widest.text.append(&say!("unseen-source", ", for a source that is {how}", how));
+                widest.text.append(&say!("unseen-source", "~, for a source that is {how}", how));
                 let has_unseen_part = widest.severity().is_some_and(|severity| severity.is_above(Severity::Medium));
                 Some(vec![Description { has_unseen_part, ..graded.reworded(widest) }])
             }
@@ -145,7 +147,7 @@ impl Subject<'_> {
 
     fn permission(&self, before: &Value<'_>, after: &Value<'_>) -> Option<Vec<Description>> {
         let [old, new] = [before, after].map(|side| permission(Some(side).filter(|side| !side.is_empty())).ok());
-        Some(iam::gains([&old?, &new?], OBJECT, self.account, self.budget))
+        Some(iam::gains([&old?, &new?], &OBJECT.into(), self.account, self.budget))
     }
 
     fn traffic(&self, before: &Value<'_>, after: &Value<'_>, is_outgoing: bool) -> Option<Vec<Description>> {
@@ -173,7 +175,7 @@ impl Subject<'_> {
                 && (kind.contains("public_access_block") || kind.contains("block_public_access")) =>
             {
                 Description::graded(
-                    say!("unblocked", "{OBJECT} no longer blocks public access", OBJECT),
+                    say!("unblocked", "{OBJECT} no longer blocks|block public access", OBJECT),
                     [Grade::Public],
                 )
             }
@@ -191,7 +193,7 @@ impl Subject<'_> {
             return Some(vec![unseen()]);
         }
         let [old, new] = [before, after].map(|side| side.texts().collect::<BTreeSet<_>>());
-        let holder = if self.kind == "aws_iam_policy" { format!("{ANY_HOLDER} {OBJECT}") } else { OBJECT.to_owned() };
+        let holder = if self.kind == "aws_iam_policy" { any_holder() } else { OBJECT.into() };
         let gains =
             |[old, new]: [Option<IamPolicy>; 2]| Some(iam::gains([&old?, &new?], &holder, self.account, self.budget));
         let public = |text| Description::graded(text, [Grade::Public]);
@@ -203,13 +205,13 @@ impl Subject<'_> {
             _ if ATTACHED.contains(&name) => {
                 let detached = old.difference(&new).map(|arn| Description {
                     possible: &[Grade::Administrative],
-                    ..Description::graded(iam::lost_policy(OBJECT, arn), [])
+                    ..Description::graded(iam::lost_policy(&OBJECT.into(), arn), [])
                 });
                 return Some(new.difference(&old).map(|arn| attached(arn)).chain(detached).collect());
             }
             _ if GRANTEES.contains(&name) => return Some(new.difference(&old).map(|who| self.shared(who)).collect()),
             (Some(AttributeRule::Closes), _) if name.contains("public") => {
-                public(say!("unblocked", "{OBJECT} no longer blocks public access", OBJECT))
+                public(say!("unblocked", "{OBJECT} no longer blocks|block public access", OBJECT))
             }
             (Some(AttributeRule::Limit), None) if name == "permissions_boundary" && after.is_empty() => {
                 Description::graded(
@@ -223,10 +225,10 @@ impl Subject<'_> {
                     .with_severity(Severity::Medium)
             }
             (Some(AttributeRule::Opens), _) if name.contains("public_ip") => {
-                public(say!("public-address", "{OBJECT} gets a public IP address", OBJECT)).into_website()
+                public(say!("public-address", "{OBJECT} gets|get a public IP address", OBJECT)).into_website()
             }
             (Some(AttributeRule::Opens), _) if name.contains("public") => {
-                public(say!("reachable", "{OBJECT} becomes reachable from the internet", OBJECT))
+                public(say!("reachable", "{OBJECT} becomes|become reachable from the internet", OBJECT))
             }
             (_, Some("public-read")) => public(say!("public-read", "Anyone can read {OBJECT}", OBJECT)),
             (_, Some("public-read-write")) => {
@@ -241,7 +243,7 @@ impl Subject<'_> {
             _ if self.kind.starts_with("aws_") && matches!(name, "tags" | "tags_all") => {
                 let text = say!(
                     "tags",
-                    "Tags of {OBJECT} change ({keys}), which matters if a policy selects by them",
+                    "Tags of {OBJECT} change~ ({keys})~, which matters if a policy selects by them",
                     OBJECT,
                     keys = codes(before.differing(after))
                 );
@@ -255,15 +257,15 @@ impl Subject<'_> {
             }
             (Some(AttributeRule::Groups), _) => Description::ungraded(say!(
                 "joins",
-                "{OBJECT} joins {groups}",
+                "{OBJECT} joins|join {groups}",
                 OBJECT,
                 groups = codes(new.difference(&old))
             )),
             (Some(AttributeRule::Grant), Some(what)) => Description::ungraded(say!(
                 "permissions-of",
-                "{OBJECT} is associated with {grant}",
+                "{OBJECT} is|are associated with {grant}",
                 OBJECT,
-                grant = code(what)
+                grant = Text::name(what)
             )),
             _ => return None,
         };
@@ -273,7 +275,7 @@ impl Subject<'_> {
     fn shared(&self, grantee: &str) -> Description {
         if matches!(grantee, "*" | "all") {
             return Description::graded(
-                say!("shared-with-all", "{OBJECT} is shared with everyone", OBJECT),
+                say!("shared-with-all", "{OBJECT} is|are shared with everyone", OBJECT),
                 [Grade::Public],
             );
         }
@@ -282,7 +284,7 @@ impl Subject<'_> {
         let grade =
             if is_own && !grantee.contains(":organizations:") { Grade::FurtherActions } else { Grade::OtherAccount };
         Description::graded(
-            say!("shared", "{OBJECT} is shared with {grantee}", OBJECT, grantee = code(grantee)),
+            say!("shared", "{OBJECT} is|are shared with {grantee}", OBJECT, grantee = Text::name(grantee)),
             [grade],
         )
     }
@@ -302,7 +304,7 @@ fn attached(arn: &str) -> Description {
         possible: if has(&["ReadOnly", "View", "BasicExecution"]) { &[] } else { &[Grade::Administrative] },
         is_unlimited: is_of_aws && name == "AdministratorAccess",
         ..Description::graded(
-            say!("gains-policy", "{OBJECT} gains policy {policy}", OBJECT, policy = code(name)),
+            say!("gains-policy", "{OBJECT} gains|gain policy {policy}", OBJECT, policy = Text::name(name)),
             [grade],
         )
     }

@@ -25,5 +25,5 @@ pub(crate) use policy::IamPolicy;
 pub(super) use reductions::reductions;
 pub(crate) use requests::{Caller, Request, Ruling};
 pub(super) use sentences::lost_policy;
-pub use sentences::{ALL_RESOURCES, sort_actions};
+pub use sentences::sort_actions;
 pub(super) use severity::UNKNOWN_ACCOUNT;

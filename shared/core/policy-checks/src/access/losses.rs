@@ -20,7 +20,7 @@ mod traffic;
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_findings::{Detail, Finding, FindingCode, Severity};
+use plangate_findings::{Detail, Finding, FindingCode, Severity, Text};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::Row as PlanRow;
 use plangate_plan::network::ListKind;
@@ -49,7 +49,7 @@ pub(crate) struct Losses<'r> {
     /// The attributes that were compared for all their holders.
     compared: BTreeMap<Place<'r>, bool>,
     /// For a place that gives a connection another port and nothing else, the headline of that move.
-    moves: BTreeMap<Place<'r>, String>,
+    moves: BTreeMap<Place<'r>, Text>,
 }
 
 impl<'r> Losses<'r> {
@@ -133,14 +133,14 @@ impl<'r> Losses<'r> {
             return description;
         }
 
-        let moves: &BTreeMap<Place<'_>, String> = &self.moves;
+        let moves: &BTreeMap<Place<'_>, Text> = &self.moves;
         let moved = [attribute, None]
             .into_iter()
             .find_map(|attribute| moves.get(&Place { address: &resource.address, attribute }));
         let is_ordinary =
             !description.is_vague && description.severity().is_none_or(|one| one.is_below(Severity::High));
         if let Some(words) = moved.filter(|_| is_ordinary) {
-            description.text.reword(words);
+            description.text.reword(words.clone());
             return description;
         }
 

@@ -9,7 +9,7 @@ mod stand_ins;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_findings::{Grade, code};
+use plangate_findings::{Grade, Text};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::Reference;
 use plangate_plan::network::excludes_source_group;
@@ -126,7 +126,7 @@ impl<'v, 'a> Origins<'v, 'a> {
         let words = real.unwrap_or_else(|| {
             further(say!(
                 "follows-replacement",
-                "The policy of {OBJECT} follows the replacement of {replaced}, which keeps its name",
+                "The policy of {OBJECT} follows the replacement of {replaced}~, which keeps its name",
                 OBJECT,
                 replaced = codes(followed)
             ))
@@ -174,7 +174,12 @@ impl<'v, 'a> Origins<'v, 'a> {
         let possible: &[Grade] = if self.is_new(only) { &[] } else { &[Grade::Administrative] };
         Some(Description {
             possible,
-            ..further(say!("gains-policy", "{OBJECT} gains policy {policy}", OBJECT, policy = code(&only.address)))
+            ..further(say!(
+                "gains-policy",
+                "{OBJECT} gains|gain policy {policy}",
+                OBJECT,
+                policy = Text::name(&only.address)
+            ))
         })
     }
 
@@ -205,9 +210,9 @@ impl<'v, 'a> Origins<'v, 'a> {
             all.push(if others == ["assign_public_ip"] || others == ["associate_public_ip_address"] {
                 let is_public = change.after.get(name).leaves().contains(&&Value::Bool(true));
                 let text = if is_public {
-                    say!("public-address", "{OBJECT} gets a public IP address", OBJECT)
+                    say!("public-address", "{OBJECT} gets|get a public IP address", OBJECT)
                 } else {
-                    say!("no-public-address", "{OBJECT} has no public IP address", OBJECT)
+                    say!("no-public-address", "{OBJECT} has|have no public IP address", OBJECT)
                 };
                 Description { possible: Grade::ALL, ..further(text) }
             } else {
@@ -227,14 +232,14 @@ impl<'v, 'a> Origins<'v, 'a> {
                 possible: if groups.iter().all(|group| self.is_new(group)) { &[] } else { &[Grade::OtherAccount] },
                 ..further(say!(
                     "joins",
-                    "{OBJECT} joins {groups}",
+                    "{OBJECT} joins|join {groups}",
                     OBJECT,
                     groups = codes(groups.iter().map(|group| &group.address))
                 ))
             },
             None => unproven(say!(
                 "joins-unknown",
-                "{OBJECT} joins a security group {origin}",
+                "{OBJECT} joins|join a security group {origin}",
                 OBJECT,
                 origin = made_from(attribute)
             )),
@@ -254,7 +259,7 @@ impl<'v, 'a> Origins<'v, 'a> {
             // The rights of a new role have findings of their own, and so has the role of a new profile.
             (Some([only]), _) | (_, Some([only])) => Description {
                 possible: if self.is_new(only) { &[] } else { &[Grade::Administrative] },
-                ..further(say!("runs-as", "{OBJECT} {verb} {role}", OBJECT, verb, role = code(&only.address)))
+                ..further(say!("runs-as", "{OBJECT} {verb} {role}", OBJECT, verb, role = Text::name(&only.address)))
             },
             _ => unproven(say!(
                 "runs-as-unknown",

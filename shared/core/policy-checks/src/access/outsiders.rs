@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use plangate_findings::code;
+use plangate_findings::{Text, text};
 use plangate_plan::network::AddressRange;
 use plangate_plan::provider_target::account_of;
 use plangate_plan::value::Value;
@@ -31,12 +31,12 @@ impl Outsider {
     }
 }
 
-pub(super) fn in_words(all: &BTreeSet<Outsider>) -> String {
+pub(super) fn in_words(all: &BTreeSet<Outsider>) -> Text {
     let words = all.iter().map(|one| match one {
-        Outsider::Account(id) => format!("account {}", code(id)),
-        Outsider::Address(address) => format!("the address {}", code(address)),
+        Outsider::Account(id) => text!("account {id}", id = Text::name(id)),
+        Outsider::Address(address) => text!("the address {address}", address = Text::name(address)),
     });
-    listed(&words.collect::<Vec<_>>(), ", ")
+    listed(words)
 }
 
 /// Those that the attribute `name` has only after the change. If the own account is not known, every account is another one.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use plangate_findings::{Grade, code};
+use plangate_findings::{Grade, Text};
 use plangate_plan::value::Value;
 
 use crate::description::Description;
@@ -38,14 +38,14 @@ fn hidden_users(value: &Value<'_>) -> BTreeSet<String> {
 
 pub(super) fn privileges(value: &Value<'_>) -> Vec<Description> {
     let mut all = Vec::new();
-    search(value, "the pod", &mut all);
+    search(value, &"the pod".into(), &mut all);
     all
 }
 
-fn search(value: &Value<'_>, subject: &str, all: &mut Vec<Description>) {
+fn search(value: &Value<'_>, subject: &Text, all: &mut Vec<Description>) {
     for block in value.as_list() {
         let name = block.get("name").text();
-        let subject = name.map_or(subject.to_owned(), code);
+        let subject = name.map_or_else(|| subject.clone(), Text::name);
         for (name, field) in block.fields() {
             let is_on = *field == Value::Bool(true);
             let of_node = |text| Description::graded(text, [Grade::Administrative]).possibly(Grade::ALL);
@@ -58,12 +58,12 @@ fn search(value: &Value<'_>, subject: &str, all: &mut Vec<Description>) {
                 "hostipc" if is_on => all.push(of_node(say!("host-ipc", "Pods use the node's IPC namespace"))),
                 "hostpath" => {
                     let paths = field.texts().filter(|text| text.starts_with('/'));
-                    all.extend(
-                        paths.map(|path| of_node(say!("host-path", "Pods mount host path {path}", path = code(path)))),
-                    );
+                    all.extend(paths.map(|path| {
+                        of_node(say!("host-path", "Pods mount host path {path}", path = Text::name(path)))
+                    }));
                 }
                 "add" => {
-                    let added = field.texts().map(code);
+                    let added = field.texts().map(Text::name);
                     all.extend(added.map(|one| {
                         Description::ungraded(say!("capability", "Gives {subject} the capability {one}", subject, one))
                     }));

@@ -1,14 +1,13 @@
 //! Puts a broken need or constraint into words. They come from the catalog, the addresses in the record, and the redacted plan.
 
-use plangate_base::display::capital;
 use plangate_catalog::constraint::Constraint;
 use plangate_catalog::need::Need;
 use plangate_catalog::noun;
-use plangate_findings::{BrokenRule, FindingCode, Parties, Severity, code};
+use plangate_findings::{BrokenRule, FindingCode, Parties, Severity, Text, text};
 use plangate_plan::clauses::values::{blocks_at, key_of, values_at};
 use plangate_plan::value::Value;
 
-use crate::description::{Description, OBJECT};
+use crate::description::{Description, OBJECT, optional_name};
 use crate::sentence::{Sentence, say};
 use crate::sides;
 use crate::subject::Resource;
@@ -22,7 +21,7 @@ const MAX_CLAUSE: usize = 56;
 /// `None` if the catalog lacks the rule.
 pub(crate) fn describe(reason: FindingCode, rule: &BrokenRule, resource: &Resource<'_>) -> Option<Description> {
     let entry = plangate_catalog::find(&rule.kind)?;
-    let who = rule.parties.who.as_deref().map_or_else(|| OBJECT.to_owned(), code);
+    let who = rule.parties.who.as_deref().map_or_else(|| OBJECT.into(), Text::name);
     Some(match reason {
         FindingCode::RulesConflict => conflict(rule, &who),
         FindingCode::AccessLost if rule.parties.is_open => Description::unseen("take access away"),
@@ -40,59 +39,72 @@ fn after<'a>(resource: &Resource<'a>) -> Value<'a> {
     after
 }
 
-fn broken(constraint: &Constraint, rule: &BrokenRule, who: &str, resource: &Resource<'_>) -> Description {
+fn broken(constraint: &Constraint, rule: &BrokenRule, who: &Text, resource: &Resource<'_>) -> Description {
     let block = constraint.each.as_ref().zip(rule.parties.at);
     let name = block.and_then(|(each, at)| key_of(blocks_at(&after(resource), &each.names).get(at)?));
-    let name = name.as_deref().map(code).unwrap_or_default();
-    let clause = match name.as_str() {
-        "" => constraint.text.replace(&format!(" {BLOCK}"), "").replace(BLOCK, "a block"),
-        name => constraint.text.replace(BLOCK, name),
+    let name = name.as_deref().map(Text::name).unwrap_or_default();
+    let clause = match constraint.text.split_once(BLOCK) {
+        None => Text::from(constraint.text.clone()),
+        Some(("", after)) if name.is_empty() => text!("a block{after}", after),
+        Some((before, after)) if name.is_empty() => text!("{before}{after}", before = before.trim_end(), after),
+        Some((before, after)) => text!("{before}{name}{after}", before, name, after),
     };
 
     let outcome = match constraint.reason {
-        FindingCode::FirewallWeakened => "is weakened",
-        FindingCode::IndexRebuilt => "rebuilds an index",
-        FindingCode::MadePublic => "becomes public",
-        FindingCode::AccessLost => "denies access",
-        FindingCode::MonitoringReduced => "ends monitoring",
-        _ if constraint.severity.is_below(Severity::High) => "may not work",
-        _ => "cannot work",
+        FindingCode::FirewallWeakened => text!("{who} is|are weakened", who),
+        FindingCode::IndexRebuilt => text!("{who} rebuilds|rebuild an index", who),
+        FindingCode::MadePublic => text!("{who} becomes|become public", who),
+        FindingCode::AccessLost => text!("{who} denies|deny access", who),
+        FindingCode::MonitoringReduced => text!("{who} reduces|reduce monitoring", who),
+        _ if constraint.severity.is_below(Severity::High) => text!("{who} may|may not work", who),
+        _ => text!("{who} cannot|cannot work", who),
     };
+    let length = |text: &Text| text.to_string().len();
     let claim = |words| Sentence::new("constraint", &[&rule.kind, &rule.id, &who, &name], words);
-    let (text, details) = match (name.as_str(), rule.attribute.as_str()) {
-        _ if outcome.len() + clause.len() <= MAX_CLAUSE + name.len() => {
-            (claim(format!("{who} {outcome}: {clause}")), None)
-        }
-        ("", "") => (claim(format!("{who} {outcome}")), Some(clause)),
-        ("", attribute) => (claim(format!("{who} {outcome}, because of {}", code(attribute))), Some(clause)),
-        (name, _) => (claim(format!("{who} {outcome}, because of {name}")), Some(clause)),
+    let (text, details) = if length(&outcome) + length(&clause) <= MAX_CLAUSE + length(who) + 1 + length(&name) {
+        (claim(text!("{outcome}~: {clause}", outcome, clause)), None)
+    } else if name.is_empty() && rule.attribute.is_empty() {
+        (claim(outcome), Some(clause))
+    } else {
+        let cause = if name.is_empty() { Text::name(&rule.attribute) } else { name.clone() };
+        (claim(text!("{outcome}~, because of {cause}", outcome, cause)), Some(clause))
     };
-    let details = Vec::from_iter(details.map(|clause| Sentence::new("limit", &[&rule.id], capital(&clause))));
-    let remedy = constraint.fix.as_ref().map(|fix| Sentence::new("fix", &[], fix.trim_end_matches('.')));
+    let details = Vec::from_iter(details.map(|clause| Sentence::new("limit", &[&rule.id], clause)));
+    let remedy = constraint.fix.as_ref().map(|fix| Sentence::new("fix", &[], fix.trim_end_matches('.').to_owned()));
     Description { details, remedy, ..Description::graded(text, []).with_severity(constraint.severity) }
 }
 
-fn missing_permission(need: &Need, parties: &Parties, who: &str, resource: &Resource<'_>) -> Option<Description> {
+fn missing_permission(need: &Need, parties: &Parties, who: &Text, resource: &Resource<'_>) -> Option<Description> {
     let outside = parties.at.and_then(|at| values_at(&after(resource), &need.to.names).into_iter().nth(at));
     let outside = outside.as_ref().and_then(Value::text);
-    let name = parties.what.as_deref().or(outside).map(|name| format!(" {}", code(name))).unwrap_or_default();
+    let name = optional_name(parties.what.as_deref().or(outside));
     let which = if parties.was_met { "its" } else { "its new" };
-    let what = need.kind.as_ref().map(|kind| format!(" {which} {}{name}", noun(kind))).unwrap_or_default();
-    let deed = format!("{}{what}", need.verb);
+    let what = need
+        .kind
+        .as_ref()
+        .map(|kind| text!(" {which} {noun}{name}", which, noun = noun(kind), name))
+        .unwrap_or_default();
+    let deed = text!("{verb}{what}", verb = need.verb, what);
 
     let is_certain = !parties.is_open && !need.is_guess;
     let words = match (is_certain, parties.was_met) {
-        (true, false) => format!("{who} cannot {deed}"),
-        (true, true) => format!("{who} can no longer {deed}"),
-        (false, false) => format!("Nothing in this workspace lets {who} {deed}"),
-        (false, true) => format!("Nothing in this workspace lets {who} {deed} any more"),
+        (true, false) => text!("{who} cannot {deed}", who, deed),
+        (true, true) => text!("{who} can no longer {deed}", who, deed),
+        (false, false) => text!("Nothing in this workspace lets {who} {deed}", who, deed),
+        (false, true) => text!("Nothing in this workspace lets {who} {deed} any more", who, deed),
     };
     let action = need.actions.get(parties.action)?;
-    let action = action.strip_suffix(":*").map_or_else(|| code(action), |all| format!("any action of {}", code(all)));
-    let brief = format!("{who} {} {action}", if is_certain { "lacks" } else { "may lack" });
+    let action = action
+        .strip_suffix(":*")
+        .map_or_else(|| Text::name(action), |all| text!("any action of {service}", service = Text::name(all)));
+    let brief = if is_certain {
+        text!("{who} lacks|lack {action}", who, action)
+    } else {
+        text!("{who} may|may lack {action}", who, action)
+    };
     let text = Sentence::new("need", &[&need.id, &who, &name, &parties.was_met], words).or_briefly(brief);
 
-    let caller = need.service.as_deref().or(parties.by.as_deref()).map_or_else(|| "its role".to_owned(), code);
+    let caller = need.service.as_deref().or(parties.by.as_deref()).map_or_else(|| "its role".into(), Text::name);
     let policy = if need.service.is_some() && need.kind.as_deref() == Some(ROLE) { "trust policy" } else { "policy" };
     let place = need.kind.as_deref().map(|kind| format!(" on that {}", noun(kind))).unwrap_or_default();
     let source = if need.source.is_some() { " for this source" } else { "" };
@@ -101,16 +113,16 @@ fn missing_permission(need: &Need, parties: &Parties, who: &str, resource: &Reso
     Some(with_detail(text, detail, is_certain))
 }
 
-fn missing_path(parties: &Parties, who: &str) -> Description {
-    let balancer = parties.what.as_deref().map_or_else(|| "its load balancer".to_owned(), code);
+fn missing_path(parties: &Parties, who: &Text) -> Description {
+    let balancer = parties.what.as_deref().map_or_else(|| "its load balancer".into(), Text::name);
     let words = match (parties.is_open, parties.was_met) {
-        (false, false) => format!("{balancer} cannot reach {who}"),
-        (false, true) => format!("{balancer} can no longer reach {who}"),
-        (true, _) => format!("Nothing in this workspace lets {balancer} reach {who}"),
+        (false, false) => text!("{balancer} cannot reach {who}", balancer, who),
+        (false, true) => text!("{balancer} can no longer reach {who}", balancer, who),
+        (true, _) => text!("Nothing in this workspace lets {balancer} reach {who}", balancer, who),
     };
     let text = Sentence::new("no-path", &[&balancer, &who, &parties.was_met], words);
 
-    let group = parties.by.as_deref().map_or_else(|| "its security groups".to_owned(), code);
+    let group = parties.by.as_deref().map_or_else(|| "its security groups".into(), Text::name);
     let port = parties.port.unwrap_or_default();
     let detail = match parties.action {
         0 => say!("no-ingress", "No rule of {group} admits the load balancer on port {port}", group, port),
@@ -124,9 +136,9 @@ fn with_detail(text: Sentence, detail: Sentence, is_certain: bool) -> Descriptio
     Description { details: vec![detail], ..Description::graded(text, []).with_severity(severity) }
 }
 
-fn conflict(rule: &BrokenRule, list: &str) -> Description {
-    let (list, blocks) = (format!("{} {list}", noun(&rule.kind)), code(&rule.id));
-    let other = rule.parties.what.as_deref().map_or_else(|| "the new rule".to_owned(), code);
+fn conflict(rule: &BrokenRule, list: &Text) -> Description {
+    let (list, blocks) = (text!("{noun} {list}", noun = noun(&rule.kind), list), Text::name(&rule.id));
+    let other = rule.parties.what.as_deref().map_or_else(|| "the new rule".into(), Text::name);
     if rule.parties.is_open {
         let text = say!("emptied", "The next apply removes {other} from {list} again", other, list);
         let remedy = say!("second-step", "Remove the empty {blocks} after this apply", blocks);
@@ -135,7 +147,7 @@ fn conflict(rule: &BrokenRule, list: &str) -> Description {
 
     let text = say!(
         "inline-rules",
-        "{list} has inline {blocks} blocks, so each apply removes or restores {other}",
+        "{list} has|have inline {blocks} blocks~, so each apply removes or restores {other}",
         list,
         blocks,
         other

@@ -1,9 +1,8 @@
 //! What the apply does to one resource.
 
-use plangate_findings::Severity;
+use plangate_findings::{ObjectName, Severity};
 
 use crate::description::Description;
-use crate::object_name::ObjectName;
 use crate::sentence::say;
 use crate::subject::SubjectKey;
 

@@ -3,10 +3,10 @@
 use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
-use plangate_base::display::{capital, list_some};
+use plangate_base::display::capital;
 use plangate_catalog::canonical;
 use plangate_catalog::deletion::Fate;
-use plangate_findings::{Severity, code};
+use plangate_findings::{Severity, Text, text};
 use plangate_plan::actions::Actions;
 use plangate_plan::network::{ListKind, Peer, Peers, is_outgoing};
 
@@ -15,7 +15,7 @@ use crate::access::StepBudget;
 use crate::access::losses::{Losses, gives_access};
 use crate::description::{Description, OBJECT, codes, listed};
 use crate::index::WorkspaceIndex;
-use crate::object_name::ObjectName;
+use crate::object_name::name_resource;
 use crate::objects::{Remains, is_deletion_skipped, remains};
 use crate::revisions::{is_release_replacement, reads_as_revision};
 use crate::sentence::{Sentence, say};
@@ -33,7 +33,7 @@ pub(super) fn describe<'v>(workspace: &WorkspaceIndex<'v, '_>, budget: &StepBudg
         all.filter(|(_, (one, _))| (one.actions.destroys() || one.actions.forgets()) && !reads_as_revision(one));
 
     let consequences = removed.map(|(index, (resource, remains))| {
-        let object = ObjectName::from_resource(resource);
+        let object = name_resource(resource);
         let users = users.get(&index).map_or(&[][..], Vec::as_slice);
         let is_only_a_setting = remains.is_none() && resource.details.users.is_none();
         let is_dispensable = gives_access(&resource.kind)
@@ -90,19 +90,21 @@ fn removal(resource: &Resource<'_>, changed_users: &[&str]) -> Description {
     let is_destroyed = is_destroyed(resource);
     let (claim, what) = match resource.actions {
         Actions::Delete | Actions::Forget if !is_destroyed => {
-            ("forgotten", "will be removed from the state, but not destroyed")
+            ("forgotten", "{OBJECT} will|will be removed from the state, but not destroyed")
         }
-        _ if !is_destroyed => ("left-behind", "will be replaced, and the old one stays behind unmanaged"),
-        Actions::Delete => ("destroyed", "will be destroyed"),
-        Actions::DeleteThenCreate => ("destroyed-first", "is destroyed before its replacement exists"),
-        _ => ("replaced", "will be replaced"),
+        _ if !is_destroyed => ("left-behind", "{OBJECT} will be replaced, and the old one stays behind unmanaged"),
+        Actions::Delete => ("destroyed", "{OBJECT} will|will be destroyed"),
+        Actions::DeleteThenCreate => ("destroyed-first", "{OBJECT} is destroyed before its replacement exists"),
+        _ => ("replaced", "{OBJECT} will|will be replaced"),
     };
-    let leftover = if details.deposed.is_some() { "is deposed (left over), and " } else { "" };
-    let text = Sentence::new(claim, &[&OBJECT, &details.deposed.is_some()], format!("{OBJECT} {leftover}{what}"));
+    let subject =
+        if details.deposed.is_some() { text!("{OBJECT} is deposed (left over), and", OBJECT) } else { OBJECT.into() };
+    let words = Text::from_template(what, &[("OBJECT", &subject)]);
+    let text = Sentence::new(claim, &[&OBJECT, &details.deposed.is_some()], words);
     let mut description = Description::graded(text, []);
 
     description.details.extend(match (details.replaced_by.as_slice(), details.reason.as_deref()) {
-        ([], Some("replace_because_tainted")) => Some(say!("tainted", "It is tainted")),
+        ([], Some("replace_because_tainted")) => Some(say!("tainted", "It|Each is tainted")),
         ([], _) => None,
         (causes, _) => Some(say!("replaced-by", "Changing {causes} forces the replacement", causes = codes(causes))),
     });
@@ -110,7 +112,8 @@ fn removal(resource: &Resource<'_>, changed_users: &[&str]) -> Description {
     if resource.actions == Actions::Delete
         && let Some(traffic) = allowed_traffic(resource)
     {
-        description.text.append(&say!("allowed", ": it allows {traffic}", traffic));
+        description.text.words.make_singular();
+        description.text.append(&say!("allowed", "~: it allows {traffic}", traffic));
     }
 
     let users = users_sentence(resource, changed_users);
@@ -121,7 +124,7 @@ fn removal(resource: &Resource<'_>, changed_users: &[&str]) -> Description {
         && plangate_catalog::find(&resource.kind).is_some_and(|entry| entry.deletion.secret_only_in_state);
     if is_lost {
         description.text =
-            say!("secret-forgotten", "The secret of {OBJECT} will be lost: only the state has it", OBJECT);
+            say!("secret-forgotten", "The secret of {OBJECT} will be lost~: only the state has it", OBJECT);
         description.remedy = Some(say!(
             "move-entry",
             "Move its state entry instead (docs/guides/move-resources.md#move-keys-and-passwords)"
@@ -143,24 +146,25 @@ fn is_disposable(resource: &Resource<'_>) -> bool {
 }
 
 /// Describes a security group rule, whose address rarely says what it is for.
-fn allowed_traffic(resource: &Resource<'_>) -> Option<String> {
+fn allowed_traffic(resource: &Resource<'_>) -> Option<Text> {
     if ListKind::of_rule(&resource.kind) != Some(ListKind::Group) {
         return None;
     }
     let rule = sides::before(resource);
-    let traffic = ListKind::Group.parse_traffic(&rule).map(|traffic| traffic.to_string());
+    let traffic = ListKind::Group.parse_traffic(&rule).map(|traffic| Text::from(traffic.to_string()));
 
     let name = |peer: &Peer| match peer {
-        Peer::Addresses(range) => Some(code(&range.to_string())),
-        Peer::Named(id) => Some(code(id)),
-        Peer::Itself => Some("the group itself".to_owned()),
+        Peer::Addresses(range) => Some(Text::name(&range.to_string())),
+        Peer::Named(id) => Some(Text::name(id)),
+        Peer::Itself => Some("the group itself".into()),
         Peer::Unseen { .. } => None,
     };
-    let peers: Vec<String> = Peers::parse(&rule).found.iter().filter_map(name).collect();
+    let peers: Vec<Text> = Peers::parse(&rule).found.iter().filter_map(name).collect();
     match is_outgoing(&resource.kind, &rule) {
         Some(is_outgoing) if !peers.is_empty() => {
             let direction = if is_outgoing { "to" } else { "from" };
-            Some(format!("{} {direction} {}", traffic.as_deref().unwrap_or("traffic"), listed(&peers, ", ")))
+            let traffic = traffic.unwrap_or_else(|| "traffic".into());
+            Some(text!("{traffic} {direction} {peers}", traffic, direction, peers = listed(peers)))
         }
         _ => traffic,
     }
@@ -172,25 +176,29 @@ fn users_sentence(resource: &Resource<'_>, changed_users: &[&str]) -> Option<Sen
     let unnamed = recorded.map_or(0, |users| usize::try_from(users.total).unwrap_or(0).saturating_sub(named.len()));
 
     // The diff lists those that will still name it. The others get the new object's values.
-    let staying = named.iter().map(|user| code(user)).chain(std::iter::repeat_n(String::new(), unnamed));
-    let staying = list_some(staying, MAX_NAMED_USERS);
+    let staying = named.iter().map(|user| Text::name(user)).chain(std::iter::repeat_n(Text::default(), unnamed));
+    let staying = Text::list(staying, MAX_NAMED_USERS);
     let changed = changed_users.iter().copied().filter(|user| named.iter().all(|known| known != user));
-    let changed = list_some(changed.map(code), MAX_NAMED_USERS);
+    let changed = Text::list(changed.map(Text::name), MAX_NAMED_USERS);
 
     match (staying.is_empty(), changed.is_empty()) {
         (true, true) => None,
         // They have the ARN that it points to, as a function has that in its event target.
         _ if plangate_catalog::has_foreign_arn(&resource.kind) => {
-            let others = list_some([staying, changed].into_iter().filter(|list| !list.is_empty()), 2);
+            let others = Text::list([staying, changed].into_iter().filter(|list| !list.is_empty()), 2);
             Some(say!("same-target", "It refers to the same object as {others}", others))
         }
         (false, false) => Some(say!(
             "old-and-changed-users",
-            "It is still used by {staying}. This plan changes how it is used by {changed}",
+            "It|Each is still used by {staying}~. This plan changes how it is used by {changed}",
             staying,
             changed
         )),
-        _ => Some(say!("users", "It is used by {users}", users = staying + &changed)),
+        _ => Some(say!(
+            "users",
+            "It|Each is used by {users}",
+            users = if staying.is_empty() { changed } else { staying }
+        )),
     }
 }
 
@@ -215,7 +223,8 @@ fn with_data_loss(mut removal: Description, remains: Option<Remains>) -> Descrip
     };
 
     let mut what = std::mem::replace(&mut removal.text, headline);
-    what.replace(OBJECT, "it");
+    what.words.make_singular();
+    what.substitute(&OBJECT, &text!("it|each"));
     removal.details.insert(0, what);
     removal.details.push(detail);
     removal.with_severity(Severity::Critical)

@@ -2,33 +2,45 @@
 
 use plangate_base::display::capital;
 use plangate_catalog::plan_needs;
-use plangate_findings::Severity;
+use plangate_findings::{Severity, text};
 
-use crate::description::{Description, OBJECT};
+use crate::description::{APPLY, Description, OBJECT};
 use crate::sentence::{Sentence, say};
 
 /// Unless the apply creates such a resource again, it only leaves the state.
 pub(super) fn describe(kind: &str, is_created: bool) -> Description {
     if !plan_needs().may_hide_denial(kind) {
         let text = if is_created {
-            say!("recreates", "This apply recreates {OBJECT}, which was deleted outside the configuration", OBJECT)
+            Sentence::new(
+                "recreates",
+                &[&OBJECT],
+                text!("{APPLY} recreates {OBJECT}~, which was deleted outside the configuration", APPLY, OBJECT),
+            )
         } else {
-            say!("deleted-leaves", "This apply drops {OBJECT} from the state, because it no longer exists", OBJECT)
+            Sentence::new(
+                "deleted-leaves",
+                &[&OBJECT],
+                text!("{APPLY} drops {OBJECT} from the state~, because it no longer exists", APPLY, OBJECT),
+            )
         };
         return Description::graded(text, []).with_severity(Severity::Medium);
     }
 
     let (text, effect) = if is_created {
         (
-            say!("recreates", "This apply recreates {OBJECT}, which the plan did not find", OBJECT),
+            Sentence::new(
+                "recreates",
+                &[&OBJECT],
+                text!("{APPLY} recreates {OBJECT}~, which the plan did not find", APPLY, OBJECT),
+            ),
             say!("may-collide", "If it still exists, the apply can fail, and leave it out of the state"),
         )
     } else {
         (
-            say!(
+            Sentence::new(
                 "unfound-leaves",
-                "This apply drops {OBJECT} from the state, because the plan did not find it",
-                OBJECT
+                &[&OBJECT],
+                text!("{APPLY} drops {OBJECT} from the state~, because the plan did not find it", APPLY, OBJECT),
             ),
             say!("may-stay", "If it still exists, it keeps running, and nothing manages it"),
         )

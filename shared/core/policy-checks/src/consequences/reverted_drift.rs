@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use plangate_findings::{Severity, code};
+use plangate_findings::{Severity, Text, text};
 use plangate_plan::actions::Actions;
 use plangate_plan::path::{self, PathStep};
 use plangate_plan::value::Value;
@@ -10,10 +10,10 @@ use plangate_secrets::free_text::is_public;
 
 use super::consequence::{Consequence, ConsequenceKind};
 use super::not_found;
-use crate::description::{Description, OBJECT};
+use crate::description::{APPLY, Description, OBJECT};
 use crate::index::WorkspaceIndex;
-use crate::object_name::ObjectName;
-use crate::sentence::say;
+use crate::object_name::name_resource;
+use crate::sentence::{Sentence, say};
 use crate::sides;
 use crate::subject::{Resource, subject_key};
 
@@ -28,7 +28,7 @@ pub(super) fn describe<'v>(index: &WorkspaceIndex<'v, '_>) -> Vec<Consequence<'v
             (Actions::Delete, Some(one)) if one.actions == Actions::Create => not_found::describe(&drift.kind, true),
             _ => revert(&drift.with_placeholders(), planned?)?.with_severity(Severity::Medium),
         };
-        let object = ObjectName::from_resource(planned.unwrap_or(drift));
+        let object = name_resource(planned.unwrap_or(drift));
         let description = description.name_object(&object);
         Some(Consequence {
             address: &drift.address,
@@ -68,9 +68,9 @@ fn revert(drift: &Resource<'_>, planned: &Resource<'_>) -> Option<Description> {
         let is_printed = || current.texts().all(|text| is_public(text) || next.texts().all(|other| other != text));
         match (short(current), short(next)) {
             (Some(current), Some(next)) if is_printed() => {
-                say!("reverted-value", "{path} goes from {current} to {next}", path = code(path), current, next)
+                say!("reverted-value", "{path} goes from {current} to {next}", path = Text::name(path), current, next)
             }
-            _ => say!("overwritten", "{path} is overwritten", path = code(path)),
+            _ => say!("overwritten", "{path} is overwritten", path = Text::name(path)),
         }
     });
     let details = Vec::from_iter(details);
@@ -78,9 +78,17 @@ fn revert(drift: &Resource<'_>, planned: &Resource<'_>) -> Option<Description> {
         .iter()
         .any(|(_, [former, _, _, next])| short(former).zip(short(next)).is_some_and(|(old, new)| old != new));
     let text = if has_third_value {
-        say!("overwrites-drift", "This apply overwrites an outside change to {OBJECT}", OBJECT)
+        Sentence::new(
+            "overwrites-drift",
+            &[&OBJECT],
+            text!("{APPLY} overwrites an outside change to {OBJECT}", APPLY, OBJECT),
+        )
     } else {
-        say!("reverts-drift", "This apply reverts an outside change to {OBJECT}", OBJECT)
+        Sentence::new(
+            "reverts-drift",
+            &[&OBJECT],
+            text!("{APPLY} reverts an outside change to {OBJECT}", APPLY, OBJECT),
+        )
     };
     (!details.is_empty()).then(|| Description { details, ..Description::graded(text, []) })
 }
@@ -117,10 +125,10 @@ fn value_at<'v, 'a>(resource: &'v Value<'a>, path: &str) -> Option<&'v Value<'a>
     }))
 }
 
-fn short(value: &Value<'_>) -> Option<String> {
+fn short(value: &Value<'_>) -> Option<Text> {
     if value.is_empty() {
-        return Some("unset".to_owned());
+        return Some("unset".into());
     }
     let text = value.text().map_or_else(|| value.to_json(), str::to_owned);
-    (!value.has_unseen() && text.len() <= MAX_VALUE_BYTES).then(|| code(&text))
+    (!value.has_unseen() && text.len() <= MAX_VALUE_BYTES).then(|| Text::name(&text))
 }

@@ -12,7 +12,7 @@ use crate::access::StepBudget;
 use crate::access::losses::Losses;
 use crate::description::Description;
 use crate::index::WorkspaceIndex;
-use crate::object_name::ObjectName;
+use crate::object_name::name_target;
 use crate::sentence::say;
 use crate::sides::{self, Change};
 use crate::subject::{Resource, subject_key};
@@ -29,7 +29,7 @@ pub(super) fn describe<'v>(
             let planned = index.resource(subject_key(drift)).filter(|one| !one.actions.is_no_op());
             let description =
                 describe_one(&drift.with_placeholders(), planned, account, budget, tables.of(&drift.kind))?;
-            let object = ObjectName::from_target(planned.unwrap_or(drift));
+            let object = name_target(planned.unwrap_or(drift));
             let description = description.name_object(&object);
             Some(Consequence {
                 address: &drift.address,

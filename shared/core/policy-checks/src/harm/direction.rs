@@ -3,14 +3,14 @@
 use std::collections::BTreeSet;
 
 use plangate_catalog::harm::{Direction, HarmRule};
-use plangate_findings::code;
+use plangate_findings::{Text, text};
 use plangate_plan::value::Value;
 
 use crate::access;
 use crate::access::StepBudget;
 use crate::description::codes;
 use crate::harm::expiry::Expiring;
-use crate::harm::loss::Loss;
+use crate::harm::loss::{Loss, LossResult};
 use crate::harm::quantity::{amount, number};
 use crate::harm::{expiry, images, quantity, targets, tls};
 use crate::sides::Change;
@@ -88,57 +88,76 @@ pub(super) fn loss(
     let direction = &rule.change;
     let (was, is) = (switch(before), switch(after));
     let written = |side: &Value<'_>| match side {
-        _ if side.is_empty() => "none".to_owned(),
-        Value::String(text) => code(text),
-        _ => side.to_json(),
+        _ if side.is_empty() => "none".into(),
+        Value::String(text) => Text::name(text),
+        _ => side.to_json().into(),
     };
-    let as_written = || format!("{} → {}", written(before), written(after));
-    let text = match direction {
-        Direction::TurnedOff => (was == Some(true) && is != Some(true)).then(|| "on → off".to_owned()),
-        Direction::SetOff => (was != Some(false) && is == Some(false)).then(|| "on → off".to_owned()),
+    let as_written = || text!("{old} → {new}", old = written(before), new = written(after));
+    let to_number = |text: Option<Text>| {
+        let result = if number(after).is_some() { LossResult::BareNumber } else { LossResult::Other };
+        Some(Loss::new(text?).with_result(result))
+    };
+    let text: Option<Text> = match direction {
+        Direction::TurnedOff => (was == Some(true) && is != Some(true)).then(|| "on → off".into()),
+        Direction::SetOff => (was != Some(false) && is == Some(false)).then(|| "on → off".into()),
         // The subject of such an entry is what the flag switches off.
-        Direction::TurnedOn => (was != Some(true) && is == Some(true)).then(|| "on → off".to_owned()),
+        Direction::TurnedOn => (was != Some(true) && is == Some(true)).then(|| "on → off".into()),
         Direction::Lower | Direction::Sooner => {
             let [old, new] = [before, after].map(|side| match number(side).unwrap_or_default() {
                 amount if amount < 0.0 || amount == 0.0 && matches!(direction, Direction::Sooner) => f64::INFINITY,
                 amount => amount,
             });
             if [before, after].into_iter().any(quantity::is_duration) {
-                return (new < old).then(as_written).map(Loss::new);
+                let result = match after {
+                    _ if after.is_empty() => LossResult::Nothing,
+                    Value::Number(_) => LossResult::BareNumber,
+                    _ => LossResult::Other,
+                };
+                return (new < old).then(|| Loss::new(as_written()).with_result(result));
             }
             let named = ["days", "hours", "seconds", "years"]
                 .into_iter()
                 .find(|unit| path.last().is_some_and(|name| name.contains(unit)));
             let unit = named.unwrap_or(&rule.unit);
-            (new < old).then(|| format!("{} → {}", amount(old, unit), amount(new, unit)))
+            let result = match new {
+                0.0 => LossResult::Nothing,
+                _ if unit.is_empty() => LossResult::BareNumber,
+                _ => LossResult::Other,
+            };
+            return (new < old)
+                .then(|| Loss::new(format!("{} → {}", amount(old, unit), amount(new, unit))).with_result(result));
         }
-        Direction::Zero => quantity::to_zero(before, after),
-        Direction::SetZero if before.is_empty() => (number(after)? == 0.0).then(|| "set to 0".to_owned()),
-        Direction::SetZero => quantity::to_zero(before, after),
-        Direction::Falls(factor) => quantity::fall(before, after, *factor),
-        Direction::Steep(factor) => quantity::to_zero(before, after).or_else(|| quantity::fall(before, after, *factor)),
+        Direction::SetZero if before.is_empty() => {
+            return to_number((number(after)? == 0.0).then(|| "set to 0".into()));
+        }
+        Direction::Zero | Direction::SetZero => return to_number(quantity::to_zero(before, after)),
+        Direction::Falls(factor) => return to_number(quantity::fall(before, after, *factor)),
+        Direction::Steep(factor) => {
+            return to_number(quantity::to_zero(before, after).or_else(|| quantity::fall(before, after, *factor)));
+        }
         Direction::Images => return images::shortened(before, after, budget),
         Direction::Tls => (tls::oldest_version(after)? < tls::oldest_version(before)?)
-            .then(|| format!("older TLS versions are accepted, {}", as_written())),
-        Direction::Emptied => (is_in_use(before) && after.is_empty()).then(|| "removed".to_owned()),
+            .then(|| text!("older TLS versions are accepted, {versions}", versions = as_written())),
+        Direction::Emptied => (is_in_use(before) && after.is_empty()).then(|| "removed".into()),
         Direction::Fewer => {
-            let text = format!("{} removed", fewer(before, after)?);
-            return Some(Loss { only_counted: loses_only_counting_rules(before, after), ..Loss::new(text) });
+            let lost = fewer(before, after)?;
+            let loss = Loss::new(text!("{lost} removed", lost)).with_result(LossResult::Without(lost));
+            return Some(Loss { only_counted: loses_only_counting_rules(before, after), ..loss });
         }
-        Direction::More => fewer(after, before).map(|new| format!("{new} added")),
+        Direction::More => fewer(after, before).map(|new| text!("{new} added", new)),
         Direction::Down(words) => (place(words, after)? > place(words, before)?).then(as_written),
         Direction::Major => {
             let major = |side: &Value<'_>| quantity::numbers_in(side.text()?).first().copied();
             (major(after)? > major(before)?).then(as_written)
         }
         Direction::Upgrade => quantity::is_major_upgrade(change.after.get("engine"), before, after).then(as_written),
-        Direction::Appears => (before.is_empty() && !after.is_empty()).then(|| "added".to_owned()),
+        Direction::Appears => (before.is_empty() && !after.is_empty()).then(|| "added".into()),
         Direction::Resized => quantity::is_resized(before, after).then(as_written),
         Direction::Loses(keys) => targets::lost(keys, before, after),
         Direction::Gains(words) => {
             let has = |side: &Value<'_>, word: &str| side.texts().any(|text| text.eq_ignore_ascii_case(word));
             let new = codes(words.iter().filter(|word| has(after, word) && !has(before, word)));
-            (!new.is_empty()).then(|| format!("{} gets {new}", code(path.last().unwrap_or(&""))))
+            (!new.is_empty()).then(|| text!("{name} gets {new}", name = Text::name(path.last().unwrap_or(&"")), new))
         }
         Direction::Changes | Direction::Restarts => {
             // The provider fills in what the configuration leaves out, apart from user data.
@@ -148,18 +167,18 @@ pub(super) fn loss(
             let values = if is_short(before) && is_short(after) && !name.starts_with("user_data") {
                 as_written()
             } else {
-                "changes".to_owned()
+                "changes".into()
             };
-            (is_set && *after != Value::Unknown).then(|| format!("{} {values}", code(name)))
+            (is_set && *after != Value::Unknown).then(|| text!("{name} {values}", name = Text::name(name), values))
         }
         Direction::Expiry => {
             let (what, old, new) = expiry::shortened(before, after, budget)?;
-            let new = new.map_or("unknown".to_owned(), |days| amount(days, "days"));
+            let new = new.map_or("unknown".into(), |days| amount(days, "days"));
             let text = format!("{} → {new} for {}", amount(old, "days"), what.noun());
             return Some(Loss { spares_current_objects: what != Expiring::Objects, ..Loss::new(text) });
         }
         Direction::Lockout => {
-            access::locked_out(before, after, budget).map(|actions| format!("everybody is denied {actions}"))
+            access::locked_out(before, after, budget).map(|actions| text!("everybody is denied {actions}", actions))
         }
         Direction::Ignored | Direction::Searched | Direction::Deleted | Direction::Created => None,
     };
@@ -198,12 +217,12 @@ fn is_switched_off(block: &Value<'_>) -> bool {
 }
 
 /// What a list loses if it gets shorter. An element in the place of another one is no loss.
-fn fewer(before: &Value<'_>, after: &Value<'_>) -> Option<String> {
+fn fewer(before: &Value<'_>, after: &Value<'_>) -> Option<Text> {
     let old = before.elements().iter().filter(|one| is_in_use(one)).count();
     let new = after.elements().iter().filter(|one| !is_switched_off(one)).count();
     let kept: BTreeSet<&str> = after.elements().iter().filter_map(Value::text).collect();
     let lost: Vec<&str> = before.elements().iter().filter_map(Value::text).filter(|one| !kept.contains(one)).collect();
-    (new < old).then(|| if lost.is_empty() { format!("{} of {old}", old - new) } else { codes(lost) })
+    (new < old).then(|| if lost.is_empty() { format!("{} of {old}", old - new).into() } else { codes(lost) })
 }
 
 fn loses_only_counting_rules(before: &Value<'_>, after: &Value<'_>) -> bool {

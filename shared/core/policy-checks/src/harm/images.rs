@@ -1,9 +1,10 @@
 //! Compares the lifecycle rules of an ECR repository: whether any image expires sooner.
 
+use plangate_findings::{Text, text};
 use plangate_plan::value::Value;
 
 use crate::access::StepBudget;
-use crate::description::codes;
+use crate::description::{OBJECT, codes};
 use crate::harm::loss::Loss;
 use crate::harm::quantity::{amount, number};
 
@@ -32,15 +33,19 @@ pub(super) fn shortened(before: &Value<'_>, after: &Value<'_>, budget: &StepBudg
     let named = old.iter().chain(&new).map(|rule| rule.images.clone()).filter(|images| *images != Images::Any);
     for images in named.chain([Images::Tagged(Vec::new()), Images::Untagged]) {
         if !budget.spend_many(old.len() + new.len()) {
-            return Some(Loss::new("the rules are too many to compare".to_owned()));
+            return Some(Loss::new("the rules are too many to compare"));
         }
         let Some(is) = deciding(&new, &images) else { continue };
         let was = deciding(&old, &images);
         let is_sooner = was.map_or(images != Images::Untagged, |was| was.measure != is.measure || is.limit < was.limit);
         if is_sooner {
-            let text =
-                format!("{} → {} for {}", was.map_or("unlimited".to_owned(), Rule::kept), is.kept(), images.in_words());
-            return Some(Loss { predicate: was.is_none().then(|| is.first_limit(&images)), ..Loss::new(text) });
+            let text = text!(
+                "{old} → {new} for {images}",
+                old = was.map_or("unlimited".to_owned(), Rule::kept),
+                new = is.kept(),
+                images = images.in_words()
+            );
+            return Some(Loss { own_sentence: was.is_none().then(|| is.first_limit(&images)), ..Loss::new(text) });
         }
     }
     None
@@ -78,14 +83,14 @@ fn rules<'v>(policy: &'v Value<'v>) -> Vec<Rule<'v>> {
 }
 
 impl Rule<'_> {
-    fn first_limit(&self, images: &Images) -> String {
+    fn first_limit(&self, images: &Images) -> Text {
         let (kept, images) = (self.kept(), images.in_words());
         if self.measure.starts_with("since") {
-            format!("will delete {images} after {kept}")
+            text!("{OBJECT} will|will delete {images} after {kept}", OBJECT, images, kept)
         } else if kept == "1" {
-            format!("will keep only the newest of its {images}")
+            text!("{OBJECT} will|will keep only the newest of its|their {images}", OBJECT, images)
         } else {
-            format!("will keep only the newest {kept} {images}")
+            text!("{OBJECT} will|will keep only the newest {kept} {images}", OBJECT, kept, images)
         }
     }
 
@@ -108,11 +113,13 @@ impl Images {
         }
     }
 
-    fn in_words(&self) -> String {
+    fn in_words(&self) -> Text {
         match self {
-            Self::Untagged => "untagged images".to_owned(),
-            Self::Tagged(patterns) if !patterns.is_empty() => format!("images tagged {}", codes(patterns)),
-            _ => "tagged images".to_owned(),
+            Self::Untagged => "untagged images".into(),
+            Self::Tagged(patterns) if !patterns.is_empty() => {
+                text!("images tagged {patterns}", patterns = codes(patterns))
+            }
+            _ => "tagged images".into(),
         }
     }
 }

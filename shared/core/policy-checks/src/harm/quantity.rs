@@ -1,6 +1,6 @@
 //! Reads numbers, durations and instance sizes, and writes how they fall.
 
-use plangate_findings::code;
+use plangate_findings::{Text, text};
 use plangate_plan::value::Value;
 
 const DAY: f64 = 86_400.0;
@@ -85,23 +85,23 @@ pub(super) fn numbers_in(text: &str) -> Vec<u32> {
 }
 
 /// The change in words, if a number becomes zero.
-pub(super) fn to_zero(before: &Value<'_>, after: &Value<'_>) -> Option<String> {
-    (number(before)? != 0.0 && number(after)? == 0.0).then(|| format!("{} → 0", written(before)))
+pub(super) fn to_zero(before: &Value<'_>, after: &Value<'_>) -> Option<Text> {
+    (number(before)? != 0.0 && number(after)? == 0.0).then(|| text!("{old} → 0", old = written(before)))
 }
 
 /// The change in words, if a size falls below the share `1 / factor`, but not to zero. A first limit counts only if it is 1.
-pub(super) fn fall(before: &Value<'_>, after: &Value<'_>, factor: u8) -> Option<String> {
+pub(super) fn fall(before: &Value<'_>, after: &Value<'_>, factor: u8) -> Option<Text> {
     let old = size(before)?;
     let new = size(after).filter(|new| *new > 0.0)?;
     let is_steep = if old < 0.0 { new <= 1.0 } else { new * f64::from(factor) < old };
-    is_steep.then(|| format!("{} → {}", written(before), written(after)))
+    is_steep.then(|| text!("{old} → {new}", old = written(before), new = written(after)))
 }
 
-fn written(value: &Value<'_>) -> String {
+fn written(value: &Value<'_>) -> Text {
     match number(value) {
-        Some(number) if number < 0.0 => "unlimited".to_owned(),
-        Some(number) => number.to_string(),
-        None => code(value.text().unwrap_or_default()),
+        Some(number) if number < 0.0 => "unlimited".into(),
+        Some(number) => number.to_string().into(),
+        None => Text::name(value.text().unwrap_or_default()),
     }
 }
 

@@ -1,21 +1,21 @@
 //! Puts a harmful change into words, and gives it a severity.
 
 use plangate_catalog::harm::{Direction, HarmRule, Wording};
-use plangate_findings::{FindingCode, Severity, code};
+use plangate_findings::{FindingCode, Severity, Text};
 use plangate_plan::value::Value;
 
 use crate::description::{Description, OBJECT};
-use crate::harm::loss::Loss;
+use crate::harm::loss::{Loss, LossResult};
 use crate::sentence::{Sentence, say};
 use crate::sides::Change;
 
-pub(super) fn describe(rule: &HarmRule, change: Change<'_>, path: &[&str], loss: &Loss) -> Description {
+pub(super) fn describe(rule: &'static HarmRule, change: Change<'_>, path: &[&str], loss: &Loss) -> Description {
     if rule.change == Direction::Restarts {
         return restart(change, path, &loss.text);
     }
-    let mut text = sentence(rule, change, path, &loss.text);
-    if let Some(predicate) = &loss.predicate {
-        text.reword(&format!("{OBJECT} {predicate}"));
+    let mut text = sentence(rule, change, path, loss);
+    if let Some(words) = &loss.own_sentence {
+        text.reword(words.clone());
     }
     Description { is_minor: rule.is_minor, ..Description::ungraded(text) }.with_severity(severity(rule, change, loss))
 }
@@ -39,23 +39,24 @@ fn severity(rule: &HarmRule, change: Change<'_>, loss: &Loss) -> Severity {
     })
 }
 
-fn sentence(rule: &HarmRule, change: Change<'_>, path: &[&str], loss: &str) -> Sentence {
+fn sentence(rule: &'static HarmRule, change: Change<'_>, path: &[&str], loss: &Loss) -> Sentence {
+    let Loss { text: loss, result, .. } = loss;
     let subject = &rule.subject;
-    let whole = || subject.replace("{}", OBJECT);
-    let attribute = code(path.last().unwrap_or(&""));
+    let whole = || Text::from_template(subject, &[("", &OBJECT)]);
+    let attribute = Text::name(path.last().unwrap_or(&""));
     match rule.change {
         Direction::Resized => resize(change, loss),
         _ if rule.wording == Some(Wording::Resize) => resize(change, loss),
-        _ if rule.disables => say!("disabled", "{OBJECT} will be disabled", OBJECT),
+        _ if rule.disables => say!("disabled", "{OBJECT} will|will be disabled", OBJECT),
         Direction::TurnedOff | Direction::SetOff | Direction::TurnedOn | Direction::Emptied
             if subject.contains("{}") =>
         {
-            say!("harm-by", "{harm} ({attribute})", harm = whole(), attribute).or_briefly(whole())
+            say!("harm-by", "{harm}~ ({attribute})", harm = whole(), attribute).or_briefly(whole())
         }
         Direction::Deleted | Direction::Created | Direction::Appears if subject.contains("{}") => {
             say!("harm", "{harm}", harm = whole())
         }
-        _ if subject.contains("{}") => say!("harm-with", "{harm}: {loss}", harm = whole(), loss),
+        _ if subject.contains("{}") => say!("harm-with", "{harm}~: {loss}", harm = whole(), loss),
         Direction::TurnedOff | Direction::SetOff | Direction::TurnedOn => {
             say!("off", "{subject} will be turned off for {OBJECT}", subject, OBJECT)
         }
@@ -64,44 +65,44 @@ fn sentence(rule: &HarmRule, change: Change<'_>, path: &[&str], loss: &str) -> S
             say!("removed", "{subject} will be removed from {OBJECT}", subject, OBJECT)
         }
         Direction::Expiry | Direction::Images => {
-            say!("expires", "{OBJECT} will delete data sooner: {loss}", OBJECT, loss)
+            say!("expires", "{OBJECT} will|will delete data sooner~: {loss}", OBJECT, loss)
         }
-        Direction::Lockout => say!("lockout", "{OBJECT} will become unusable: {loss}", OBJECT, loss),
+        Direction::Lockout => say!("lockout", "{OBJECT} will|will become unusable~: {loss}", OBJECT, loss),
         Direction::Major | Direction::Upgrade => {
-            say!("major-upgrade", "{OBJECT} gets a major upgrade, which cannot be undone: {loss}", OBJECT, loss)
+            say!("major-upgrade", "{OBJECT} gets|get a major upgrade~, which cannot be undone~: {loss}", OBJECT, loss)
         }
-        Direction::Tls => say!("weaker", "{subject} will be weaker for {OBJECT}: {loss}", subject, OBJECT, loss),
+        Direction::Tls => say!("weaker", "{subject} will be weaker for {OBJECT}~: {loss}", subject, OBJECT, loss),
         Direction::Down(_) | Direction::More => {
-            say!("changes", "{subject} will change for {OBJECT}: {loss}", subject, OBJECT, loss)
+            say!("changes", "{subject} will change for {OBJECT}~: {loss}", subject, OBJECT, loss)
         }
-        Direction::Fewer => match (loss.trim_end_matches(" removed"), path) {
-            (lost, [name]) if name.ends_with("_actions") => {
-                say!("silent", "{OBJECT} will no longer notify {lost} ({attribute})", OBJECT, lost, attribute)
+        _ if let LossResult::Without(lost) = result => match path {
+            [name] if name.ends_with("_actions") => {
+                say!("silent", "{OBJECT} will|will no longer notify {lost}~ ({attribute})", OBJECT, lost, attribute)
             }
-            (lost, _) => say!(
+            _ => say!(
                 "fewer",
-                "{subject} will be reduced for {OBJECT}: {attribute} loses {lost}",
+                "{subject} will be reduced for {OBJECT}~: {attribute} loses {lost}",
                 subject,
                 OBJECT,
                 attribute,
                 lost
             ),
         },
-        _ if rule.wording == Some(Wording::OffAtZero) && loss.ends_with("→ none") => {
-            say!("off-at-zero", "{subject} will be turned off for {OBJECT}: {loss}", subject, OBJECT, loss)
+        _ if rule.wording == Some(Wording::OffAtZero) && matches!(result, LossResult::Nothing) => {
+            say!("off-at-zero", "{subject} will be turned off for {OBJECT}~: {loss}", subject, OBJECT, loss)
         }
         // A bare number does not say what it counts.
-        _ if loss.ends_with(|last: char| last.is_ascii_digit()) => {
+        _ if matches!(result, LossResult::BareNumber) => {
             say!(
                 "lower-number",
-                "{subject} will be reduced for {OBJECT}: {attribute} {loss}",
+                "{subject} will be reduced for {OBJECT}~: {attribute} {loss}",
                 subject,
                 OBJECT,
                 attribute,
                 loss
             )
         }
-        _ => say!("lower", "{subject} will be reduced for {OBJECT}: {loss}", subject, OBJECT, loss),
+        _ => say!("lower", "{subject} will be reduced for {OBJECT}~: {loss}", subject, OBJECT, loss),
     }
 }
 
@@ -119,7 +120,7 @@ fn is_without_traffic(resource: &Value<'_>) -> bool {
     }
 }
 
-fn restart(change: Change<'_>, path: &[&str], cause: &str) -> Description {
+fn restart(change: Change<'_>, path: &[&str], cause: &Text) -> Description {
     let is_on = |side: &Value<'_>, name: &str| *side.get(name) == Value::Bool(true);
     let is_resize = path.last().is_some_and(|name| name.ends_with("_class") || name.ends_with("_type"));
     let can_wait = !matches!(change.kind, "aws_instance" | "aws_redshift_cluster");
@@ -138,12 +139,12 @@ fn restart(change: Change<'_>, path: &[&str], cause: &str) -> Description {
         false if is_resize => ("during the apply", Severity::Medium),
         _ => ("during the apply", Severity::High),
     };
-    Description::ungraded(say!("restarts", "{OBJECT} restarts {when}: {cause}", OBJECT, when, cause))
+    Description::ungraded(say!("restarts", "{OBJECT} restarts|restart {when}~: {cause}", OBJECT, when, cause))
         .with_severity(severity)
 }
 
-fn resize(change: Change<'_>, sizes: &str) -> Sentence {
+fn resize(change: Change<'_>, sizes: &Text) -> Sentence {
     let [was, is] = [change.before, change.after].map(|side| *side.get("multi_az") == Value::Bool(true));
     let standby = if is && !was { ", and Multi-AZ adds a standby of that size" } else { "" };
-    say!("resized", "{OBJECT} is resized fourfold or more: {sizes}{standby}", OBJECT, sizes, standby)
+    say!("resized", "{OBJECT} is|are resized fourfold or more~: {sizes}{standby}", OBJECT, sizes, standby)
 }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use plangate_findings::{Text, text};
 use plangate_plan::value::Value;
 
 use crate::description::codes;
@@ -10,7 +11,7 @@ type Key = (bool, String);
 
 /// The change in words, if a target gets no traffic any more. The targets are the strings below one of `keys`, or all without keys.
 /// They can move between blocks, as from `target_group_arn` to `forward`.
-pub(super) fn lost(keys: &[String], before: &Value<'_>, after: &Value<'_>) -> Option<String> {
+pub(super) fn lost(keys: &[String], before: &Value<'_>, after: &Value<'_>) -> Option<Text> {
     let [mut old, new] = [before, after].map(|side| {
         let mut targets = BTreeMap::new();
         collect(keys, side, keys.is_empty(), &mut targets);
@@ -26,13 +27,13 @@ pub(super) fn lost(keys: &[String], before: &Value<'_>, after: &Value<'_>) -> Op
         match targets.as_slice() {
             [] => None,
             _ if !visible.is_empty() => Some(visible),
-            _ if targets.contains(&&Value::Unknown) => Some("a value that is unknown until apply".to_owned()),
-            _ => Some("a redacted value".to_owned()),
+            _ if targets.contains(&&Value::Unknown) => Some("a value that is unknown until apply".into()),
+            _ => Some("a redacted value".into()),
         }
     };
 
     let lost = only_in(&old, &new).filter(|_| !new.contains_key(&any))?;
-    Some(only_in(&new, &old).map_or_else(|| format!("{lost} removed"), |new| format!("{lost} → {new}")))
+    Some(only_in(&new, &old).map_or_else(|| text!("{lost} removed", lost), |new| text!("{lost} → {new}", lost, new)))
 }
 
 fn collect<'v>(keys: &[String], value: &'v Value<'v>, is_target: bool, targets: &mut BTreeMap<Key, &'v Value<'v>>) {

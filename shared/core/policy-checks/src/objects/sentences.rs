@@ -7,7 +7,7 @@ use plangate_base::display::inert;
 use plangate_catalog::access::SizeUnit;
 use plangate_catalog::deletion::Obstacle;
 use plangate_catalog::name::Collision;
-use plangate_findings::{Detail, FindingCode, FindingRecord, code};
+use plangate_findings::{Detail, FindingCode, FindingRecord, Text};
 use plangate_plan::actions::Actions;
 use plangate_plan::address::block_of_address;
 use plangate_redacted_plan::{Excerpt, RedactedPlanView};
@@ -47,7 +47,7 @@ impl<'v, 'a> Sentences<'v, 'a> {
         let taken_over = || {
             sentence(say!(
                 "taken-over",
-                "{OBJECT} ends up empty or missing: its address changes, so it is destroyed and created again",
+                "{OBJECT} ends up empty or missing~: its address changes~, so it is destroyed and created again",
                 OBJECT
             ))
         };
@@ -65,7 +65,7 @@ impl<'v, 'a> Sentences<'v, 'a> {
         let is_freed = matches!(finding.detail(), Some(Detail::FreedBy(_)));
         let deleted = self.other(finding).filter(|other| other.actions == Actions::Delete && !is_own);
         let unnamed = if is_elsewhere { "another workspace" } else { "another resource" };
-        let other = other_address(finding).as_deref().map_or_else(|| unnamed.to_owned(), code);
+        let other = other_address(finding).as_deref().map_or_else(|| unnamed.into(), Text::name);
 
         let is_shifted = matches!(
             finding.detail(),
@@ -88,7 +88,7 @@ impl<'v, 'a> Sentences<'v, 'a> {
             .with_remedy(rename()),
             Actions::Delete => sentence(say!(
                 "deleted-but-managed",
-                "{OBJECT} is deleted, although {other} still manages it",
+                "{OBJECT} is|are deleted, although {other} still manages it",
                 OBJECT,
                 other
             ))
@@ -104,11 +104,16 @@ impl<'v, 'a> Sentences<'v, 'a> {
                         say!("overwrites", "Creating {OBJECT} overwrites the one that {other} manages", OBJECT, other)
                     }
                     Collision::Fails => {
-                        say!("exists", "Creating {OBJECT} will fail, because {other} already manages it", OBJECT, other)
+                        say!(
+                            "exists",
+                            "Creating {OBJECT} will fail~, because {other} already manages it",
+                            OBJECT,
+                            other
+                        )
                     }
                     Collision::Either => say!(
                         "overwrites-or-fails",
-                        "{OBJECT} collides with {other}: creating it overwrites that one, or fails",
+                        "{OBJECT} collides with {other}~: creating it overwrites that one, or fails",
                         OBJECT,
                         other
                     ),
@@ -116,7 +121,7 @@ impl<'v, 'a> Sentences<'v, 'a> {
             }
             _ if resource.details.import.is_some() => sentence(say!(
                 "imported-twice",
-                "{OBJECT} is imported, although {other} already manages it",
+                "{OBJECT} is|are imported, although {other} already manages it",
                 OBJECT,
                 other
             )),
@@ -145,7 +150,7 @@ impl<'v, 'a> Sentences<'v, 'a> {
 
     fn failure(&self, detail: &Detail, resource: &Excerpt<'_>) -> Option<Description> {
         let path = detail.attribute().unwrap_or_default();
-        let attribute = code(path);
+        let attribute = Text::name(path);
         let cause = if *detail == Detail::CreatedFirst {
             None
         } else {
@@ -154,23 +159,27 @@ impl<'v, 'a> Sentences<'v, 'a> {
 
         let (text, remedy) = match cause {
             None => (
-                say!("name-taken", "Creating {OBJECT} will fail, because the old one still has the name", OBJECT),
+                say!("name-taken", "Creating {OBJECT} will fail~, because the old one still has the name", OBJECT),
                 rename(),
             ),
             Some(Cause::Deletion(Obstacle::Protected)) => (
-                say!("protected", "Deleting {OBJECT} will fail, because it is protected", OBJECT),
+                say!("protected", "Deleting {OBJECT} will fail~, because it|they is|are protected", OBJECT),
                 say!("turn-off", "Turn off {attribute} in an earlier apply", attribute),
             ),
             Some(Cause::Deletion(Obstacle::SnapshotName)) => (
-                say!("unnamed-snapshot", "Deleting {OBJECT} will fail without a name for its final snapshot", OBJECT),
+                say!(
+                    "unnamed-snapshot",
+                    "Deleting {OBJECT} will fail without a name for its|their final snapshot",
+                    OBJECT
+                ),
                 say!("name-snapshot", "Set {attribute} in an earlier apply", attribute),
             ),
             Some(Cause::Deletion(Obstacle::Contents)) => (
-                say!("not-empty", "Deleting {OBJECT} will fail unless it is empty", OBJECT),
+                say!("not-empty", "Deleting {OBJECT} will fail unless it|they is|are empty", OBJECT),
                 say!("empty-it", "Empty it, or set {attribute} in an earlier apply", attribute),
             ),
             Some(Cause::Deletion(Obstacle::ReservedName)) => (
-                say!("name-reserved", "Creating {OBJECT} will fail, because the deleted one keeps its name", OBJECT),
+                say!("name-reserved", "Creating {OBJECT} will fail~, because the deleted one keeps its name", OBJECT),
                 say!("free-name", "Change the name, or set {attribute} to 0 in an earlier apply", attribute),
             ),
             Some(Cause::Size { limit, size }) => {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use plangate_base::display::capital;
 use plangate_catalog::plan_needs;
 use plangate_catalog::plan_needs::PlanNeed;
-use plangate_findings::{Detail, Finding, FindingCode, FindingRecord, code};
+use plangate_findings::{Detail, Finding, FindingCode, FindingRecord, Text};
 use plangate_plan::actions::Actions;
 use plangate_plan::address::type_of_address;
 use plangate_plan::document::{PLAN_ROLE_PREFIX, PlanDocument, Referred, Row};
@@ -72,8 +72,11 @@ fn secret_arn(document: &PlanDocument<'_>, rows: &Subjects<'_, Row<'_>>, version
 pub(super) fn describe(finding: &FindingRecord) -> Option<Description> {
     let Some(Detail::PlanLacks(action)) = finding.to_real_finding()?.detail else { return None };
     let kind = type_of_address(finding.address.as_deref()?)?;
-    let text =
-        say!("plans-lack", "The next plan will fail, because plans cannot call {action}", action = code(&action));
+    let text = say!(
+        "plans-lack",
+        "The next plan will fail~, because plans cannot call {action}",
+        action = Text::name(&action)
+    );
     let remedy = Sentence::new("allow-plans", &[&kind], capital(&need_of(kind)?.advice));
     Some(Description::graded(text, []).with_remedy(remedy))
 }

@@ -107,7 +107,7 @@ impl LaterReads {
             list_some(entries.iter().map(|entry| quote(entry)), MAX_NAMED_ENTRIES)
         };
 
-        let text = say!("plans-lack-data", "The next plan will fail, because plans cannot read the new data");
+        let text = say!("plans-lack-data", "The next plan will fail~, because plans cannot read the new data");
         let remedy = format!("An administrator adds {listed} to the workspace's setting `plan_reads` ({GUIDE})");
         Self(Some(Description::graded(text, []).with_remedy(Sentence::new("list-reads", &[&listed], remedy))))
     }

@@ -2,15 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_base::display::list_some;
 use plangate_base::hashing::distinct;
-use plangate_findings::{Detail, FindingCode, FindingRecord, Severity, code};
+use plangate_findings::{Detail, FindingCode, FindingRecord, ObjectName, Severity, Text};
 use plangate_plan::actions::Actions;
 use plangate_policy_checks::consequences::{Consequence, ConsequenceKind, consequences};
 use plangate_policy_checks::index::WorkspaceIndex;
 use plangate_policy_checks::predictions::Reassessment;
 use plangate_policy_checks::unset_values::{has_unreviewable_part, is_left_unset, risk_of_default};
-use plangate_policy_checks::{Described, Description, ObjectName, Sentence, SubjectKey, over_budget, say};
+use plangate_policy_checks::{Described, Description, Sentence, SubjectKey, over_budget, say};
 
 use super::draft::Draft;
 use super::grades;
@@ -115,9 +114,10 @@ fn add_users(findings: &mut Vec<Draft>, users: impl ExactSizeIterator<Item = Dra
 /// The first part has the headline, and the others become details.
 fn join(parts: Vec<Part<'_>>) -> Option<Draft> {
     let unassessed = distinct(parts.iter().skip(1).filter_map(|part| part.unassessed.as_deref()));
-    let unassessed = list_some(unassessed.into_iter().map(code), MAX_DETAILS);
+    let unassessed = Text::list(unassessed.into_iter().map(Text::name), MAX_DETAILS);
 
-    let detail = parts.first()?.draft.detail.clone();
+    let Draft { object, detail, .. } = &parts.first()?.draft;
+    let (object, detail) = (object.clone(), detail.clone());
     let (mut findings, mut sentences, mut remedies) = (Vec::new(), Vec::new(), Vec::new());
     let is_loss = parts.first()?.draft.finding.reasons == [FindingCode::AccessLost.code()];
     for Part { draft, is_implied, .. } in parts {
@@ -145,7 +145,7 @@ fn join(parts: Vec<Part<'_>>) -> Option<Draft> {
         sentences.push(say!("not-checked", "Not checked: {unassessed}", unassessed));
     }
     let mut sentences = sentences.into_iter();
-    Some(Draft { finding, headline: sentences.next()?, details: sentences.collect(), remedies, detail })
+    Some(Draft { finding, object, headline: sentences.next()?, details: sentences.collect(), remedies, detail })
 }
 
 /// Names an object as the engine does, safe to print.
@@ -298,14 +298,11 @@ fn from_description(severity: Severity, description: &Description, object: Optio
         details.push(say!("more", "The diff shows {more} more such changes", more));
     }
 
-    let finding = Finding {
-        grades: description.grades.clone(),
-        is_vague: description.is_vague,
-        objects: Vec::from_iter(object.cloned()),
-        ..Finding::new(severity, "")
-    };
+    let finding =
+        Finding { grades: description.grades.clone(), is_vague: description.is_vague, ..Finding::new(severity, "") };
     Draft {
         finding,
+        object: object.cloned(),
         headline: description.text.clone(),
         details,
         remedies: description.remedy.iter().cloned().collect(),

@@ -1,21 +1,22 @@
 //! A finding while its sentences still have their claims.
 
 use plangate_base::digest::Digest;
-use plangate_base::display::capital;
-use plangate_base::hashing::distinct;
-use plangate_findings::{Detail, Severity};
+use plangate_base::hashing::{HashSet, distinct};
+use plangate_findings::{Detail, ObjectName, Part, Severity, Text};
 use plangate_policy_checks::Sentence;
 use plangate_policy_checks::index::Directory;
 
 use super::model::Finding;
 use super::names::Namer;
-use super::shortening::shorten;
-use super::subjects::{PLACEHOLDER, to_template};
+use super::shortening::Shortener;
+use super::subjects::generalize;
 
 #[derive(Clone)]
 pub(super) struct Draft {
     /// Its texts are still empty.
     pub(super) finding: Finding,
+    /// What the sentences call the resource.
+    pub(super) object: Option<ObjectName>,
     pub(super) headline: Sentence,
     pub(super) details: Vec<Sentence>,
     pub(super) remedies: Vec<Sentence>,
@@ -25,7 +26,14 @@ pub(super) struct Draft {
 
 impl Draft {
     pub(super) fn new(severity: Severity, headline: Sentence) -> Self {
-        Self { finding: Finding::new(severity, ""), headline, details: Vec::new(), remedies: Vec::new(), detail: None }
+        Self {
+            finding: Finding::new(severity, ""),
+            object: None,
+            headline,
+            details: Vec::new(),
+            remedies: Vec::new(),
+            detail: None,
+        }
     }
 
     pub(super) fn sentences(&self) -> impl Iterator<Item = &Sentence> {
@@ -39,8 +47,8 @@ impl Draft {
 
     fn claims(&self) -> String {
         let mut claims: String = self.sentences().flat_map(|sentence| [&sentence.claim, "\n"]).collect();
-        if let Some(object) = self.finding.objects.first() {
-            claims = claims.replace(&object.to_string(), PLACEHOLDER) + &object.noun;
+        if let Some(object) = &self.object {
+            claims = claims.replace(&object.to_string(), &Part::Subject.to_string()) + &object.noun;
         }
         claims.extend(self.remedies.iter().flat_map(|remedy| ["\n", &remedy.claim]));
         claims
@@ -52,35 +60,31 @@ impl Draft {
         let digest = Digest::of(first.claims().as_bytes());
         let remedy = first.remedies.iter().map(ToString::to_string).reduce(|all, next| all + ". " + &next);
         let mut sentences: Vec<Sentence> = first.sentences().cloned().collect();
-        sentences
-            .iter_mut()
-            .flat_map(Sentence::texts_mut)
-            .for_each(|text| *text = to_template(text, &first.finding.objects));
+        sentences.iter_mut().flat_map(Sentence::texts_mut).for_each(|text| generalize(text, first.object.as_ref()));
 
-        let finding = Finding::with_all_objects(drafts.into_iter().map(|draft| draft.finding).collect())?;
-        let objects = Namer::new(&finding, directory).name_all(&mut sentences);
+        let (findings, objects): (Vec<_>, Vec<_>) = drafts.into_iter().map(|one| (one.finding, one.object)).unzip();
+        let finding = Finding::union(findings)?;
+        let objects = distinct(objects.into_iter().flatten());
+        let objects = Namer::new(&finding, &objects, directory).name_all(&mut sentences);
 
+        let shortener = Shortener(&objects);
         let mut sentences = sentences.into_iter();
-        let (headline, rest) = shorten(&sentences.next()?);
-        let (mut severe, mut others) = (Vec::new(), Vec::from_iter(rest.map(|rest| capital(&rest))));
+        let (headline, rest) = shortener.shorten(&sentences.next()?);
+        let (mut severe, mut others) = (Vec::new(), Vec::from_iter(rest));
         for sentence in sentences {
-            let short = sentence.is_severe.then(|| shorten(&sentence).0);
-            others.extend((short.as_ref() != Some(&sentence.words)).then_some(sentence.words));
-            severe.extend(short.filter(|short| *short != headline));
+            severe.extend(sentence.is_severe.then(|| shortener.shorten(&sentence).0));
+            others.push(sentence.words);
         }
 
-        others.retain(|detail| *detail != headline);
-        let severe = distinct(severe);
-        let severe_details = severe.len();
-        let details = distinct(severe.into_iter().chain(others));
-        Some(Finding {
-            headline,
-            severe_details,
-            claims: Some((digest, details.len())),
-            details,
-            remedy,
-            objects,
-            ..finding
-        })
+        // Two claims can have the same words.
+        let mut seen = HashSet::default();
+        let mut is_new = |text: &Text| seen.insert(text.to_string());
+        is_new(&headline);
+        severe.retain(&mut is_new);
+        others.retain(is_new);
+
+        let (severe_details, details) = (severe.len(), severe.len() + others.len());
+        let finding = Finding { severe_details, claims: Some((digest, details)), remedy, objects, ..finding };
+        Some(finding.with_texts([vec![headline], severe, others].concat()))
     }
 }

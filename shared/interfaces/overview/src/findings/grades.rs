@@ -1,21 +1,21 @@
 //! Gives a finding about a predicted or a hidden value the severity of that value.
 
-use plangate_findings::{FindingCode, FindingRecord, Severity, code};
+use plangate_findings::{FindingCode, FindingRecord, Severity, Text, text};
 use plangate_plan::value::Value;
 use plangate_policy_checks::predictions::Reassessment;
-use plangate_policy_checks::{ObjectName, Sentence, say};
+use plangate_policy_checks::{Sentence, name_target, say};
 use plangate_redacted_plan::{ResourceChange, Shown};
 
 use super::draft::Draft;
 use super::model::Judged;
 
 pub(super) fn decided_by_hidden_value() -> Sentence {
-    say!("hidden-value", "plangate checked the redacted value, which decides this severity")
+    say!("hidden-value", "plangate checked the redacted value~, which decides this severity")
 }
 
 /// The draft is what the redacted plan says about `record`, and has that as its one subject.
 pub(super) fn apply(
-    Draft { finding, headline, details, .. }: &mut Draft,
+    Draft { finding, object, headline, details, .. }: &mut Draft,
     record: &FindingRecord,
     resource: &ResourceChange<'_, Value<'_>>,
     judged: &Judged<'_>,
@@ -60,8 +60,9 @@ pub(super) fn apply(
         finding.severity = severity;
         return;
     }
-    let object = ObjectName::from_target(resource);
-    let place = attribute.map_or_else(|| object.to_string(), |name| format!("{} of {object}", code(&name)));
+    let target = Text::from(object.insert(name_target(resource)).clone());
+    let place =
+        attribute.map_or_else(|| target.clone(), |name| text!("{name} of {target}", name = Text::name(&name), target));
     let reason = record.to_real_finding().map(|real| real.reason).filter(|_| is_graded);
     // What can be seen is not the cause of this severity, so it becomes a detail.
     let visible = std::mem::replace(
@@ -78,7 +79,7 @@ pub(super) fn apply(
             say!("unchecked-value", "plangate cannot check the redacted value")
         },
     );
-    (finding.severity, finding.is_vague, finding.objects) = (severity, false, vec![object]);
+    (finding.severity, finding.is_vague) = (severity, false);
 }
 
 /// Says no more than the code does.

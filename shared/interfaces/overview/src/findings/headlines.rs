@@ -1,7 +1,7 @@
 //! Shows a record for which the plan has no sentence.
 
 use plangate_base::display::inert;
-use plangate_findings::{Detail, FindingCode, FindingRecord, Headline, Severity};
+use plangate_findings::{Detail, FindingCode, FindingRecord, Headline, Severity, text};
 use plangate_policy_checks::{ExceededLimit, Sentence, say};
 
 use super::draft::Draft;
@@ -65,7 +65,7 @@ pub(super) fn join_verification(findings: &mut Vec<Draft>, records: &[FindingRec
     if let Some((state, made_current)) = position(findings, outside).zip(made_current).filter(|_| is_migrated) {
         if let Some(Draft { finding, headline, .. }) = findings.get_mut(state) {
             *headline =
-                say!("confirm-state", "No resource changes. A person must confirm this migrated or repaired state");
+                say!("confirm-state", "No resource changes~. A person must confirm this migrated or repaired state");
             finding.reasons.push(FindingCode::MadeCurrent.code().to_owned());
         }
         findings.remove(made_current);
@@ -100,7 +100,7 @@ pub(super) fn join_first_apply(findings: &mut Vec<Draft>) {
 fn exceeded_limit(reason: FindingCode, judged: &Judged<'_>) -> Option<(&'static str, Sentence)> {
     let limits = judged.assessment.limits?;
     let over = |what: &str, count: String, max: u64| {
-        say!("over-limit", "{what} ({count}) is over the policy's threshold of {max}", what, count, max)
+        say!("over-limit", "{what}~ ({count}) is over the policy's threshold of {max}", what, count, max)
     };
 
     match reason {
@@ -112,7 +112,9 @@ fn exceeded_limit(reason: FindingCode, judged: &Judged<'_>) -> Option<(&'static 
         FindingCode::ChangeCountExceeded => {
             let limit = ExceededLimit::in_projection(judged.change?, limits)?;
             let mut headline = over(&format!("The number of {}", limit.subject), limit.count.to_string(), limit.max);
-            headline.words += if limit.counts_tags_once { ": all tag updates count as one" } else { "" };
+            if limit.counts_tags_once {
+                headline.words.append(&text!("~: all tag updates count as one"));
+            }
             Some((limit.setting, headline))
         }
         _ => None,

@@ -3,11 +3,11 @@
 use std::hash::Hash;
 
 use plangate_base::hashing::{HashMap, distinct};
-use plangate_findings::{Severity, code};
+use plangate_findings::{Severity, Text, code, text};
 
 use super::model::Finding;
-use super::shortening::shorter_form;
-use super::subjects::{PLACEHOLDER, fill, to_template};
+use super::shortening::Shortener;
+use super::subjects::fill;
 
 /// The most details of findings that share a headline, apart from the severe ones.
 const MAX_MERGED_DETAILS: usize = 8;
@@ -16,9 +16,11 @@ impl Finding {
     /// Findings with equal keys say the same about different objects. Names and shortening do not change the key.
     pub(crate) fn merge_key(&self) -> impl Eq + Hash + use<> {
         let claims = match self.claims {
-            Some((digest, known)) => (Some(digest), self.details.iter().skip(known).cloned().collect()),
-            // Release 0.7 has stored no claims.
-            None => (None, self.sentences_with_noun()),
+            Some((digest, known)) if !self.texts.is_empty() => {
+                (Some(digest), self.details.iter().skip(known).cloned().collect())
+            }
+            // Without its parts, a stored sentence cannot be said of other objects.
+            _ => (None, std::iter::once(&self.headline).chain(&self.details).cloned().collect::<Vec<_>>()),
         };
         (
             self.severity,
@@ -36,16 +38,16 @@ impl Finding {
         if findings.len() == 1 {
             return findings.pop();
         }
-        let templates = findings.first()?.templates();
-        let mut merged = Self::with_all_objects(findings)?;
-        merged.set_sentences(&templates);
-        Some(merged)
+        let texts = findings.first()?.to_texts();
+        Some(Self::with_all_objects(findings)?.with_texts(texts))
     }
 
     /// Findings with equal keys are one row for people, and still count apart.
     pub(super) fn headline_key(&self) -> impl Eq + Hash + use<> {
-        let headline = to_template(&self.headline, &self.objects);
-        let noun = self.objects.first().filter(|_| headline.contains(PLACEHOLDER)).map(|object| object.noun.clone());
+        let (headline, noun) = match (self.texts.first(), self.objects.first()) {
+            (Some(text), Some(object)) if text.has_subject() => (text.to_string(), Some(object.noun.clone())),
+            _ => (self.headline.clone(), None),
+        };
         let flags = (self.is_recorded(), self.is_vague, self.is_unrated, self.is_unverified);
         // The very same words are one row, with the highest severity. Only a critical one must be accepted by itself.
         let is_literal = noun.is_none() && self.severity != Severity::Critical;
@@ -57,61 +59,53 @@ impl Finding {
         if findings.len() == 1 {
             return findings.pop();
         }
-        let mut occurrences = HashMap::<&String, usize>::default();
-        findings
-            .iter()
-            .flat_map(|finding| &finding.details)
-            .for_each(|detail| *occurrences.entry(detail).or_default() += 1);
-        let is_common = |detail: &String| occurrences.get(detail) >= Some(&findings.len());
+        let texts: Vec<Vec<Text>> = findings.iter().map(Self::to_texts).collect();
+        let mut occurrences = HashMap::<&Text, usize>::default();
+        texts.iter().flat_map(|all| all.iter().skip(1)).for_each(|text| *occurrences.entry(text).or_default() += 1);
+        let is_common = |detail: &Text| occurrences.get(detail) >= Some(&findings.len());
+        let has_one_noun = findings.iter().all(Self::has_subject);
+
         let (mut severe, mut others) = (Vec::new(), Vec::new());
-        for finding in &findings {
-            let name = finding.objects.first().filter(|_| finding.objects.len() == 1).map(|object| object.name.clone());
-            let name = name.or_else(|| finding.resources.first().map(|address| code(address)));
-            for (position, detail) in finding.details.iter().enumerate() {
-                let name = name.as_ref().filter(|name| !detail.contains(*name) && !is_common(detail));
+        for (finding, texts) in findings.iter().zip(&texts) {
+            for (position, detail) in texts.iter().skip(1).enumerate() {
                 let list = if position < finding.severe_details { &mut severe } else { &mut others };
-                list.push(name.map_or_else(|| detail.clone(), |name| format!("{name}: {detail}")));
+                if is_common(detail) && (has_one_noun || !detail.has_subject()) {
+                    list.push(detail.clone());
+                } else {
+                    list.push(finding.with_own_name(detail));
+                }
             }
         }
-        let mut others = distinct(others);
+        let (severe, mut others) = (distinct(severe), distinct(others));
         if others.len() > MAX_MERGED_DETAILS {
             others.truncate(MAX_MERGED_DETAILS);
-            others.push("The diff shows more".to_owned());
+            others.push("The diff shows more".into());
         }
 
-        let severe = distinct(severe);
         let remedy =
             distinct(findings.iter().filter_map(|one| one.remedy.clone())).into_iter().take(MAX_MERGED_DETAILS);
         let remedy = remedy.reduce(|all, next| all + ". " + &next);
-        let headline = findings.first().map(|first| to_template(&first.headline, &first.objects))?;
-        let merged = Self::with_all_objects(findings)?;
-        let whole = fill(&headline, &merged.objects);
-        let headline = shorter_form(&whole);
-        others.extend((headline != whole).then_some(whole));
-        Some(Self { headline, severe_details: severe.len(), details: [severe, others].concat(), remedy, ..merged })
+        let merged = Self { severe_details: severe.len(), remedy, ..Self::with_all_objects(findings)? };
+        let whole = texts.first()?.first()?;
+        let headline = if whole.has_subject() { Shortener(&merged.objects).shorter_form(whole) } else { whole.clone() };
+        others.extend((headline != *whole).then(|| whole.clone()));
+        Some(merged.with_texts([vec![headline], severe, others].concat()))
     }
 
-    /// The headline and the details, with a placeholder for the objects.
-    pub(crate) fn templates(&self) -> Vec<String> {
-        std::iter::once(&self.headline)
-            .chain(&self.details)
-            .map(|sentence| to_template(sentence, &self.objects))
-            .collect()
+    /// Returns a detail in words that say whose it is.
+    fn with_own_name(&self, detail: &Text) -> Text {
+        let name = match self.objects.as_slice() {
+            [only] => Some(only.name.clone()),
+            _ => self.resources.first().map(|address| code(address)),
+        };
+        let own = fill(detail, &self.objects);
+        match name {
+            Some(name) if !detail.has_subject() => text!("{name}: {own}", name, own),
+            _ => own,
+        }
     }
 
-    fn set_sentences(&mut self, templates: &[String]) {
-        let sentences: Vec<String> = templates.iter().map(|template| fill(template, &self.objects)).collect();
-        let mut sentences = sentences.into_iter();
-        self.headline = sentences.next().unwrap_or_default();
-        self.details = sentences.collect();
-    }
-
-    fn sentences_with_noun(&self) -> Vec<String> {
-        let noun = self.objects.first().map(|object| object.noun.clone()).unwrap_or_default();
-        self.templates().into_iter().chain([noun]).collect()
-    }
-
-    pub(super) fn with_all_objects(mut findings: Vec<Self>) -> Option<Self> {
+    fn with_all_objects(mut findings: Vec<Self>) -> Option<Self> {
         let objects = distinct(findings.iter_mut().flat_map(|finding| std::mem::take(&mut finding.objects)));
         Some(Self { objects, ..Self::union(findings)? })
     }

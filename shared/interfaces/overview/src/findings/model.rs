@@ -7,14 +7,14 @@ use plangate_base::digest::Digest;
 use plangate_base::display::{and_more, capital, inert, list_some};
 use plangate_base::hashing::distinct;
 use plangate_findings::FindingRecord;
-use plangate_findings::{FindingCode, Grade, Severity, quote};
+use plangate_findings::{FindingCode, Grade, Part, Severity, Text, quote};
 pub use plangate_plan::source_lines::SourceLine;
-use plangate_policy_checks::{Assessment, ObjectName};
+use plangate_policy_checks::Assessment;
 use plangate_redacted_plan::{PredictedView, RedactedPlanView};
 use serde::{Deserialize, Serialize};
 
 use super::shortening::further_names;
-use super::subjects::{PLACEHOLDER, fill, to_template};
+use super::subjects::{NamedObject, fill, render};
 use crate::fact::{Fact, FactKind, NOT_CHECKED, Weight};
 use crate::members::some_addresses;
 use crate::nouns::plural;
@@ -103,7 +103,10 @@ pub struct Finding {
     #[serde(skip)]
     pub(crate) files_url: Option<String>,
     /// What the sentences call the resources.
-    pub(crate) objects: Vec<ObjectName>,
+    pub(crate) objects: Vec<NamedObject>,
+    /// The parts of the headline and of the first details, so that they can be said of more objects. Releases before 0.9 stored none.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub(crate) texts: Vec<Text>,
     /// The digest of its claims, and the number of `details` that they have become.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub(crate) claims: Option<(Digest, usize)>,
@@ -180,8 +183,38 @@ impl Finding {
             is_unverified: false,
             files_url: None,
             objects: Vec::new(),
+            texts: Vec::new(),
             severe_details: 0,
             claims: None,
+        }
+    }
+
+    /// Writes out the headline and the details, for its objects.
+    pub(super) fn with_texts(self, texts: Vec<Text>) -> Self {
+        let mut sentences = texts.iter().map(|text| render(text, &self.objects));
+        Self { headline: sentences.next().unwrap_or_default(), details: sentences.collect(), texts, ..self }
+    }
+
+    /// Returns the headline and the details. A sentence without parts stays as it is written.
+    pub(crate) fn to_texts(&self) -> Vec<Text> {
+        let sentences = std::iter::once(&self.headline).chain(&self.details);
+        let text = |(position, sentence): (usize, &String)| match self.texts.get(position) {
+            Some(text) => text.clone(),
+            None => sentence.clone().into(),
+        };
+        sentences.enumerate().map(text).collect()
+    }
+
+    /// Whether the headline names or counts the objects.
+    pub(super) fn has_subject(&self) -> bool {
+        self.texts.first().is_some_and(Text::has_subject)
+    }
+
+    /// A drift check applies nothing, so its findings speak of the next apply.
+    pub(crate) fn defer_to_next_apply(&mut self) {
+        if let Some(headline) = self.texts.first_mut() {
+            headline.substitute(&Part::ThisApply, &"the next apply".into());
+            self.headline = render(headline, &self.objects);
         }
     }
 
@@ -294,17 +327,22 @@ impl Finding {
 
     /// What must not be folded.
     fn open_details(&self) -> Vec<String> {
-        let mut last = to_template(&self.headline, &self.objects);
-        let (mut open, mut is_in_list) = (Vec::from_iter(self.accepted()), false);
-        for detail in self.details.iter().take(self.severe_details) {
-            let whole = to_template(detail, &self.objects);
-            let names = further_names(&whole, &last).map(|names| fill(names, &self.objects));
+        let mut open = Vec::from_iter(self.accepted());
+        if self.severe_details == 0 {
+            return open;
+        }
+
+        let texts = self.to_texts();
+        let (mut last, mut is_in_list) = (texts.first(), false);
+        for (text, detail) in texts.iter().skip(1).zip(&self.details).take(self.severe_details) {
+            let names = last.and_then(|last| further_names(text, last));
+            let names = names.map(|names| fill(&names, &self.objects).to_string());
             match (&names, open.last_mut()) {
                 (Some(names), Some(list)) if is_in_list => list.extend(["; ", names]),
                 (Some(names), _) => open.push(format!("Also {names}")),
                 (None, _) => {
                     open.push(detail.clone());
-                    last = whole;
+                    last = Some(text);
                 }
             }
             is_in_list = names.is_some();
@@ -316,7 +354,7 @@ impl Finding {
     fn names_of_objects(&self) -> Option<String> {
         let [first, _, ..] = self.objects.as_slice() else { return None };
         let names = list_some(self.objects.iter().map(|object| &object.name), MAX_NAMED_OBJECTS);
-        self.templates().first()?.contains(PLACEHOLDER).then(|| format!("{}: {names}", capital(&plural(&first.noun))))
+        self.has_subject().then(|| format!("{}: {names}", capital(&plural(&first.noun))))
     }
 
     /// Returns `id 3f9a…`, with the plans if there are several.
@@ -345,7 +383,7 @@ impl Finding {
 
         let headline = format!("{count} more of this kind, which the diff shows");
         let details = vec![format!("The first: {}", all.headline)];
-        Some(Self { headline, details, severe_details: 0, remedy: None, objects: Vec::new(), ..all })
+        Some(Self { headline, details, severe_details: 0, remedy: None, objects: Vec::new(), texts: Vec::new(), ..all })
     }
 
     /// Returns the first finding with the resources, codes and settings of all.

@@ -1,17 +1,18 @@
 //! Puts the team's own names into a finding, in place of ids and long addresses. Findings are merged before that, so no id or count depends on a name.
 
-use plangate_base::display::capital;
 use plangate_base::hashing::distinct;
-use plangate_findings::FindingCode;
+use plangate_findings::{FindingCode, ObjectName, Part, Text, text};
 use plangate_policy_checks::index::{Directory, Entry};
-use plangate_policy_checks::{ANY_HOLDER, ObjectName, Sentence, say};
+use plangate_policy_checks::{Sentence, say};
 
 use super::model::Finding;
-use super::subjects::{PLACEHOLDER, fill};
+use super::subjects::{NamedObject, fill};
 use crate::nouns;
 
 /// What the provider appends to a name prefix.
 const SERIAL_CHARS: usize = 26;
+/// The noun that stands for whatever a resource belongs to.
+const ANY_OWNER: &str = "resource";
 
 pub(super) struct Namer<'n> {
     directory: &'n Directory,
@@ -23,7 +24,7 @@ pub(super) struct Namer<'n> {
 }
 
 impl<'n> Namer<'n> {
-    pub(super) fn new(finding: &Finding, directory: &'n Directory) -> Self {
+    pub(super) fn new(finding: &Finding, plain: &[ObjectName], directory: &'n Directory) -> Self {
         let addresses =
             distinct(finding.subjects.iter().filter(|one| one.deposed.is_none()).map(|one| one.address.as_str()));
         let entries: Option<Vec<&Entry>> = addresses.iter().map(|address| directory.at(address)).collect();
@@ -43,10 +44,10 @@ impl<'n> Namer<'n> {
             let by_prefix = entries.first().and_then(|entry| without_serial(object, entry, directory));
             by_prefix.unwrap_or_else(|| renamed(object, directory))
         };
-        let mut objects: Vec<ObjectName> = finding.objects.iter().map(name).collect();
+        let mut objects: Vec<ObjectName> = plain.iter().map(name).collect();
         // A default route table and two others are three route tables.
         if objects.windows(2).any(|pair| matches!(pair, [one, next] if one.noun != next.noun)) {
-            objects.iter_mut().zip(&finding.objects).for_each(|(named, plain)| named.noun.clone_from(&plain.noun));
+            objects.iter_mut().zip(plain).for_each(|(named, plain)| named.noun.clone_from(&plain.noun));
         }
         Self {
             directory,
@@ -56,39 +57,34 @@ impl<'n> Namer<'n> {
         }
     }
 
-    /// Fills in the sentences, and returns the objects of the first.
-    pub(super) fn name_all(self, sentences: &mut Vec<Sentence>) -> Vec<ObjectName> {
+    /// Names what the sentences mention, and returns the objects of the first. Only those stay a subject.
+    pub(super) fn name_all(self, sentences: &mut Vec<Sentence>) -> Vec<NamedObject> {
         let holders = self.holders();
-        let any_holder = [ANY_HOLDER.to_owned(), capital(ANY_HOLDER)].map(|words| format!("{words} {PLACEHOLDER}"));
         let (mut main, mut names_holders) = (None, false);
 
         for sentence in sentences.iter_mut() {
-            let owners = sentence.subject.and_then(|subject| Some((subject, self.owners(subject)?)));
-            let holder = any_holder.iter().find(|phrase| sentence.words.contains(*phrase));
-            let objects = match (&owners, holder, &holders) {
-                (Some((subject, owners)), ..) => {
-                    let subject =
-                        if sentence.words.starts_with(&capital(subject)) { &capital(subject) } else { *subject };
-                    replace(sentence, subject, PLACEHOLDER);
-                    owners
+            let owners = sentence.words.parts().iter().find_map(|part| match part {
+                Part::Owner(noun) => self.owners(noun),
+                _ => None,
+            });
+            let holders = holders.as_ref().filter(|_| sentence.words.has(&|part| *part == Part::Holders));
+            names_holders |= holders.is_some();
+            let objects = owners.as_ref().or(holders).unwrap_or(&self.objects);
+            let objects: Vec<NamedObject> = objects.iter().map(NamedObject::from).collect();
+            let main = main.get_or_insert_with(|| objects.clone());
+
+            for text in sentence.texts_mut() {
+                resolve_owner(text, owners.is_some());
+                resolve_holders(text, holders.is_some());
+                text.replace(&mut |part, before| self.named(part, before));
+                if objects != *main {
+                    *text = fill(text, &objects);
                 }
-                (_, Some(phrase), Some(holders)) => {
-                    replace(sentence, phrase, PLACEHOLDER);
-                    names_holders = true;
-                    holders
-                }
-                (_, Some(phrase), None) => {
-                    replace(sentence, &format!("{phrase} gains"), &format!("{PLACEHOLDER} allows"));
-                    &self.objects
-                }
-                _ => &self.objects,
-            };
-            sentence.texts_mut().for_each(|text| *text = fill(&self.with_names(text), objects));
-            main.get_or_insert_with(|| objects.clone());
+            }
         }
 
         if names_holders && let [policy] = self.entries.as_slice() {
-            let policy = nouns::name(policy, self.directory);
+            let policy = nouns::object(policy, self.directory).name_to_text();
             sentences.push(say!("other-holders", "That applies to every identity with policy {policy}", policy));
         }
         main.unwrap_or_default()
@@ -102,14 +98,12 @@ impl<'n> Namer<'n> {
     }
 
     /// What "the bucket" means: each resource itself, or the bucket that it belongs to.
-    fn owners(&self, subject: &str) -> Option<Vec<ObjectName>> {
-        let noun = subject.rsplit(' ').next()?;
+    fn owners(&self, noun: &str) -> Option<Vec<ObjectName>> {
+        let noun = noun.rsplit(' ').next()?;
         of_one_kind(self.entries.iter().map(|entry| {
             let mut kinds =
                 entry.rule.iter().flat_map(|(_, rule)| rule.part_of.values()).flat_map(|kinds| kinds.split('|'));
-            if kinds
-                .any(|kind| subject.eq_ignore_ascii_case(Sentence::ANY_OWNER) || nouns::of_type(kind).ends_with(noun))
-            {
+            if kinds.any(|kind| noun == ANY_OWNER || nouns::of_type(kind).ends_with(noun)) {
                 nouns::owner(self.directory.owner(entry)?, self.directory)
             } else {
                 Some(nouns::object(entry, self.directory))
@@ -117,42 +111,41 @@ impl<'n> Namer<'n> {
         }))
     }
 
-    fn with_names(&self, sentence: &str) -> String {
-        let mut text = String::new();
-        for (position, piece) in sentence.split('`').enumerate() {
-            if position % 2 == 0 {
-                text += piece;
-                continue;
-            }
-            let by_address = if self.is_about_access { self.directory.at(piece) } else { None };
-            let Some(entry) = by_address.or_else(|| identified(piece, self.directory)) else {
-                text += &format!("`{piece}`");
-                continue;
-            };
+    /// The team's own name for an id or an address.
+    fn named(&self, part: &Part, before: Option<&Part>) -> Option<Text> {
+        let Part::Name(name) = part else { return None };
+        let by_address = if self.is_about_access { self.directory.at(name) } else { None };
+        let entry = by_address.or_else(|| identified(name, self.directory))?;
+        let object = nouns::object(entry, self.directory);
 
-            // An address or an ARN has told the type, and a name does not.
-            let ObjectName { noun, name } = nouns::object(entry, self.directory);
-            let is_said = text
-                .split_whitespace()
-                .next_back()
-                .is_some_and(|last| noun.to_lowercase().rsplit(' ').next() == Some(&last.to_lowercase()))
-                || entry.kind == "aws_security_group";
-            if (by_address.is_some() || piece.starts_with("arn:")) && !is_said && !name.contains(&entry.kind) {
-                text.extend([&noun, " "]);
-            }
-            text += &name;
-        }
-        if sentence.starts_with('`') { capital(&text) } else { text }
+        // An address or an ARN has told the type, and a name does not.
+        let loses_type = (by_address.is_some() || name.starts_with("arn:")) && !object.name.contains(&entry.kind);
+        let last_word = |words: &str| words.split_whitespace().next_back().map(str::to_lowercase);
+        let repeats_word = matches!(before, Some(Part::Words(words)) if last_word(words) == last_word(&object.noun));
+        let has_noun = loses_type && !repeats_word && entry.kind != "aws_security_group";
+        Some(if has_noun { object.to_text() } else { object.name_to_text() })
     }
 }
 
-/// Replaces words of the template, and never those of a value.
-fn replace(sentence: &mut Sentence, from: &str, to: &str) {
-    for text in sentence.texts_mut() {
-        let pieces = text.split('`').enumerate();
-        let pieces: Vec<_> =
-            pieces.map(|(at, piece)| if at % 2 == 0 { piece.replace(from, to) } else { piece.to_owned() }).collect();
-        *text = pieces.join("`");
+fn resolve_owner(text: &mut Text, is_known: bool) {
+    if is_known {
+        text.replace(&mut |part, _| matches!(part, Part::Owner(_)).then(|| Part::Subject.into()));
+    } else if matches!(text.parts(), [Part::Owner(_), ..]) {
+        text.make_singular();
+    }
+}
+
+fn resolve_holders(text: &mut Text, are_known: bool) {
+    if text.parts().first() != Some(&Part::Holders) {
+        return;
+    }
+    if are_known {
+        text.substitute(&Part::Holders, &Text::default());
+    } else if text.parts().contains(&Part::Gains) {
+        text.substitute(&Part::Holders, &Text::default());
+        text.substitute(&Part::Gains, &text!("allows|allow"));
+    } else {
+        text.make_singular();
     }
 }
 
@@ -164,25 +157,22 @@ fn of_one_kind(objects: impl Iterator<Item = Option<ObjectName>>) -> Option<Vec<
 
 /// Calls an object by its name prefix, as the summary does. It has the type of `example`, or of what that belongs to.
 fn without_serial(object: &ObjectName, example: &Entry, directory: &Directory) -> Option<ObjectName> {
-    let whole = object.name.trim_matches('`');
+    let whole = object.name.as_str();
     let mut kinds = example.rule.iter().flat_map(|(_, rule)| rule.part_of.values()).chain([&example.kind]);
     let entry = kinds.find_map(|kind| directory.named(kind, whole))?;
     let serial = whole.strip_prefix(entry.name.as_ref()?)?;
-    (serial.len() >= SERIAL_CHARS).then(|| ObjectName { name: nouns::name(entry, directory), ..object.clone() })
+    (serial.len() >= SERIAL_CHARS).then(|| ObjectName { name: nouns::object(entry, directory).name, ..object.clone() })
 }
 
 /// An object without a visible name is called by an address: its own, or that of the resource that configures it.
 fn renamed(object: &ObjectName, directory: &Directory) -> ObjectName {
-    let renamed = if let Some(part) = object.name.strip_prefix("of ") {
-        directory.at(part.trim_matches('`')).map(|part| {
+    let renamed = if object.is_name_of_part {
+        directory.at(&object.name).map(|part| {
             let owner = directory.owner(part).and_then(|owner| nouns::owner(owner, directory));
-            owner.unwrap_or_else(|| ObjectName {
-                name: format!("of {}", nouns::name(part, directory)),
-                ..object.clone()
-            })
+            owner.unwrap_or_else(|| ObjectName { name: nouns::object(part, directory).name, ..object.clone() })
         })
     } else {
-        let text = object.name.trim_matches('`');
+        let text = object.name.as_str();
         // The name of a role can be the id of something else.
         let by_id = || identified(text, directory).filter(|_| !directory.has_name(&object.noun, text));
         directory.at(text).or_else(by_id).map(|entry| {

@@ -1,88 +1,88 @@
-//! Puts one object or several into a sentence, and takes them out again: "Role `web` gains", "2 roles gain".
+//! Puts the objects of a finding into its sentences: "Role `web` gains", "2 roles gain".
 
 use plangate_base::display::capital;
-use plangate_policy_checks::ObjectName;
+use plangate_findings::{ObjectName, Part, Text};
+use serde::{Deserialize, Serialize};
 
 use crate::nouns::counted;
 
-/// Stands for the objects. Escaped text cannot contain it.
-pub(super) const PLACEHOLDER: &str = "\u{1}";
-
-/// Before another verb, several objects are "each of 2 roles".
-#[rustfmt::skip]
-const VERBS: [(&str, &str); 21] = [
-    ("accepts", "accept"), ("admits", "admit"), ("allows", "allow"), ("becomes", "become"), ("can", "can"), ("gains", "gain"), ("gets", "get"),
-    ("gives", "give"), ("has", "have"), ("is", "are"), ("joins", "join"), ("loses", "lose"), ("may", "may"), ("no longer blocks", "no longer block"),
-    ("now denies", "now deny"), ("opens", "open"), ("restarts", "restart"), ("runs", "run"), ("sends", "send"), ("uses", "use"), ("will", "will"),
-];
-/// A sentence with one of these goes on about a single object.
-const SINGULAR: [&str; 3] = [" it ", " its ", ", and "];
-const EACH: &str = "each of ";
-
-fn in_words(objects: &[ObjectName]) -> Option<String> {
-    let first = objects.first()?;
-    Some(if objects.len() == 1 { first.to_string() } else { counted(objects.len(), &first.noun) })
+/// An object as people read it, and as a judgement stores it.
+#[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub(crate) struct NamedObject {
+    pub(crate) noun: String,
+    /// The words after the noun, with their backticks.
+    pub(crate) name: String,
 }
 
-pub(super) fn fill(template: &str, objects: &[ObjectName]) -> String {
-    let Some(words) = in_words(objects) else { return template.to_owned() };
-    let sentence = match template.strip_prefix(PLACEHOLDER) {
-        Some(rest) if objects.len() == 1 => capital(&words) + rest,
-        Some(rest) => match with_verb(rest, VERBS) {
-            Some(plural) if !SINGULAR.iter().any(|word| rest.contains(word)) => format!("{words}{plural}"),
-            _ => format!("Each of {words}{rest}"),
-        },
-        None if objects.len() == 1 => template.to_owned(),
-        None => match template.split_once(PLACEHOLDER) {
-            Some((start, rest)) if rest.contains(" it ") => format!("{start}{EACH}{PLACEHOLDER}{rest}"),
-            _ => template.strip_prefix("It is ").map_or_else(|| template.to_owned(), |rest| format!("Each is {rest}")),
-        },
-    };
-    sentence.replace(PLACEHOLDER, &words)
-}
-
-/// Undoes [`fill`].
-pub(super) fn to_template(sentence: &str, objects: &[ObjectName]) -> String {
-    let Some(words) = in_words(objects) else { return sentence.to_owned() };
-    let template = sentence.replace(&capital(&words), PLACEHOLDER).replace(&words, PLACEHOLDER);
-    match template.split_once(PLACEHOLDER) {
-        Some(("Each of ", rest)) => format!("{PLACEHOLDER}{rest}"),
-        Some(("", rest)) if objects.len() > 1 => {
-            let singular = with_verb(rest, VERBS.map(|(one, several)| (several, one)));
-            format!("{PLACEHOLDER}{}", singular.as_deref().unwrap_or(rest))
-        }
-        _ if objects.len() == 1 => template,
-        Some((start, rest)) if rest.contains(" it ") => format!("{}{PLACEHOLDER}{rest}", start.trim_end_matches(EACH)),
-        _ => template.strip_prefix("Each is ").map(|rest| format!("It is {rest}")).unwrap_or(template),
+impl From<&ObjectName> for NamedObject {
+    fn from(object: &ObjectName) -> Self {
+        Self { noun: object.noun.clone(), name: object.name_to_text().to_string() }
     }
 }
 
-fn with_verb(predicate: &str, forms: [(&str, &str); VERBS.len()]) -> Option<String> {
-    forms.into_iter().find_map(|(old, new)| Some(format!(" {new} {}", predicate.strip_prefix(&format!(" {old} "))?)))
+/// Makes `object` the subject, so that the sentence also fits other objects. Further objects stay as they are named.
+pub(super) fn generalize(text: &mut Text, object: Option<&ObjectName>) {
+    if matches!(text.parts(), [Part::Object(first), ..] if Some(&**first) != object) {
+        text.make_singular();
+    }
+    text.replace(&mut |part, _| match part {
+        Part::Object(named) if Some(&**named) == object => Some(Part::Subject.into()),
+        Part::Object(other) => Some(other.to_text()),
+        _ => None,
+    });
+}
+
+/// Returns the sentence about these `objects`, which no longer changes with those of its finding.
+pub(super) fn fill(text: &Text, objects: &[NamedObject]) -> Text {
+    let mut filled = text.clone();
+    match objects {
+        [] => filled.make_singular(),
+        [NamedObject { noun, name }] => {
+            filled.make_singular();
+            filled.substitute(&Part::Subject, &format!("{noun} {name}").into());
+        }
+        [first, ..] => {
+            let has_plural = text.has(&|part| matches!(part, Part::Forms(..) | Part::Gains));
+            let each = if text.parts().first() == Some(&Part::Subject) && !has_plural { "each of " } else { "" };
+            filled.replace(&mut |part, _| match part {
+                Part::Subject => Some(format!("{each}{}", counted(objects.len(), &first.noun)).into()),
+                Part::Forms(_, plural) => Some(Part::Words(plural.clone()).into()),
+                Part::Gains => Some("gain".into()),
+                _ => None,
+            });
+        }
+    }
+    filled
+}
+
+/// Writes the sentence out.
+pub(super) fn render(text: &Text, objects: &[NamedObject]) -> String {
+    capital(&fill(text, objects).to_string())
 }
 
 #[cfg(test)]
 mod tests {
+    use plangate_findings::text;
+
     use super::*;
 
     #[test]
-    fn a_sentence_has_the_same_template_for_any_number_of_objects() {
-        let roles = ["`a`", "`b`"].map(|name| ObjectName { noun: "role".to_owned(), name: name.to_owned() });
-        for template in [
-            "@ gains `x`",
-            "@ loses its boundary",
-            "@ mutes all",
-            "Anyone can assume @",
-            "Deleting @ fails unless it is empty",
-            "It is tainted",
-            "Port 22 opens",
-        ] {
-            let template = template.replace('@', PLACEHOLDER);
-            for objects in [&roles[..1], &roles] {
-                let sentence = fill(&template, objects);
-                assert!(!sentence.contains(PLACEHOLDER));
-                assert_eq!(to_template(&sentence, objects), template);
-            }
-        }
+    fn a_sentence_fits_any_number_of_objects() {
+        let roles = ["a", "b"].map(|name| ObjectName::new("role", name));
+        let [role, other] = roles.clone().map(Text::from);
+        let sentences = [
+            text!("{role} gains|gain {action}", role, action = Text::name("x")),
+            text!("{role} loses its boundary", role),
+            text!("{other} can|can assume {role}", other, role),
+            text!("{other} loses|lose access to {role}", other, role),
+            text!("Deleting {role} fails unless it|they is|are empty", role),
+            text!("It|Each is tainted"),
+        ];
+        let objects = roles.each_ref().map(NamedObject::from);
+        let lines = sentences.map(|mut text| {
+            generalize(&mut text, roles.first());
+            format!("{} / {}", render(&text, &objects[..1]), render(&text, &objects))
+        });
+        insta::assert_snapshot!(lines.join("\n"));
     }
 }

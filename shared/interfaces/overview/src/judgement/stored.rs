@@ -52,7 +52,10 @@ impl Judgement {
     pub fn into_brief(mut self) -> Self {
         self.effects.retain(Finding::is_recorded);
         self.keep_findings(1);
-        self.effects.iter_mut().for_each(|finding| (finding.details, finding.subjects) = Default::default());
+        for finding in &mut self.effects {
+            (finding.details, finding.subjects) = Default::default();
+            finding.texts.truncate(1);
+        }
         self.records.truncate(plangate_findings::MAX_RECORDED_FINDINGS);
         let Self { projection, verdict, effects, omitted, records, .. } = self;
         Self { projection, verdict, effects, omitted, records, ..Self::default() }
@@ -94,6 +97,13 @@ fn escape(json: &mut Value) {
 }
 
 fn shorten(finding: &mut Finding) {
+    // The parts would bring back what is cut.
+    let mut sentences = std::iter::once(&finding.headline).chain(&finding.details);
+    if sentences.any(|text| text.len() > MAX_TEXT_CHARS)
+        || fitting(&finding.details, MAX_INNER_LIST_BYTES) < finding.details.len()
+    {
+        finding.texts.clear();
+    }
     let texts = [&mut finding.headline].into_iter().chain(&mut finding.remedy);
     texts
         .chain(&mut finding.details)
@@ -110,6 +120,7 @@ fn shorten(finding: &mut Finding) {
     // The sentences count the objects, so a part of them would no longer match.
     if cut(&mut finding.objects, MAX_INNER_LIST_BYTES) > 0 {
         finding.objects.clear();
+        finding.texts.clear();
     }
 }
 

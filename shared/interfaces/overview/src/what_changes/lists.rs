@@ -200,7 +200,9 @@ impl<'c> List<'c> {
         verb: Verb,
         changes: &Changes<'_>,
     ) -> (String, usize) {
-        let name = |item: &&Item<'_>| nouns::owner(item.object, changes.directory).map(|object| object.name);
+        let name = |item: &&Item<'_>| {
+            nouns::owner(item.object, changes.directory).map(|object| object.name_to_text().to_string())
+        };
         let mut notes = Vec::new();
         let mut words = match group {
             [only] if length >= Length::Named => format!("{} {}", only.noun, name(only).unwrap_or_default()),

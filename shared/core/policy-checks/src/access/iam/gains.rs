@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use plangate_findings::{Grade, Severity};
+use plangate_findings::{Grade, Severity, Text};
 use plangate_plan::display::SENSITIVE;
 use plangate_plan::document::OWN_ACCOUNT;
 
@@ -84,7 +84,7 @@ pub(in crate::access) fn new_callers(before: &IamPolicy, after: &IamPolicy, budg
 }
 
 /// The actions of ordinary use that nobody may take any more.
-pub(in crate::access) fn lockout(before: &IamPolicy, after: &IamPolicy, budget: &StepBudget) -> Option<String> {
+pub(in crate::access) fn lockout(before: &IamPolicy, after: &IamPolicy, budget: &StepBudget) -> Option<Text> {
     let mut denials = uncovered(after, false, &before.with_effect(false), budget).into_iter();
     denials.find_map(|one| {
         let is_for_all = one.named().iter().any(|principal| principal.name == "*") || one.is_unlimited();
@@ -95,7 +95,7 @@ pub(in crate::access) fn lockout(before: &IamPolicy, after: &IamPolicy, budget: 
 /// What `after` permits beyond `before`. `holder` is who has the policy, if it names no principals.
 pub(in crate::access) fn gains(
     [before, after]: [&IamPolicy; 2],
-    holder: &str,
+    holder: &Text,
     account: Option<&str>,
     budget: &StepBudget,
 ) -> Vec<Description> {
@@ -121,7 +121,7 @@ pub(in crate::access) fn gains(
         if matches!(grant.named(), [only] if is_own_root(only)) {
             description
                 .details
-                .push(say!("own-account", "That is this account, so its IAM policies decide who has access"));
+                .push(say!("own-account", "That is this account~, so its IAM policies decide who has access"));
             description.severity = Some(Severity::Medium);
         }
         description

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use plangate_findings::{Severity, code};
+use plangate_findings::{ObjectName, Severity, Text, text};
 use plangate_secrets::free_text::is_public_in_policy;
 
 use crate::access::iam::compare::is_covered;
@@ -36,7 +36,7 @@ const DATA_NOUNS: [&str; 4] = ["item", "message", "networkinterface", "object"];
 /// What the comparison knows about the rest of the plan.
 pub(in crate::access) struct LossContext<'c> {
     /// Who has the policy, in words.
-    pub(in crate::access) holder: &'c str,
+    pub(in crate::access) holder: &'c Text,
     /// Whether the plan destroys the object with an ARN.
     pub(in crate::access) is_destroyed: &'c dyn Fn(&str) -> bool,
     /// The policies that a role has after the apply, by its name.
@@ -161,7 +161,7 @@ fn lost_resources(statement: &Statement, allowed: &[&Statement], context: &LossC
         [only] if *only == "*" => say!("all-lost", "{holder} loses all its access", holder = context.holder),
         _ => say!(
             "resources-lost",
-            "{holder} loses all access to {what}{lost}",
+            "{holder} loses|lose all access to {what}{lost}",
             holder = context.holder,
             what,
             lost = codes(lost)
@@ -211,21 +211,21 @@ fn lost_callers(
     let describe = |caller: &Caller<'_>| {
         // Where calls come from says more than the service that makes them.
         let source = caller.source.filter(|(key, value)| is_public_in_policy(key, value));
-        let brief = source.map_or_else(|| caller.in_words(), |(_, value)| code(value));
+        let brief = source.map_or_else(|| caller.in_words(), |(_, value)| Text::name(value));
         let description = match statement.is_trust() {
             true => Description::loss(
                 say!("trust-lost", "{caller} can no longer assume {OBJECT}", caller = caller.in_words(), OBJECT)
-                    .or_briefly(format!("{brief} can no longer assume {OBJECT}")),
+                    .or_briefly(text!("{brief} can no longer assume {OBJECT}", brief, OBJECT)),
             ),
             false => {
                 let text = say!(
                     "caller-lost",
-                    "{caller} loses all access to {OBJECT}: it had {actions}",
+                    "{caller} loses all access to {OBJECT}~: it had {actions}",
                     caller = caller.in_words(),
                     OBJECT,
                     actions = actions(statement)
                 );
-                Description::loss(text.or_briefly(format!("{brief} loses all access to {OBJECT}")))
+                Description::loss(text.or_briefly(text!("{brief} loses all access to {OBJECT}", brief, OBJECT)))
             }
         };
         if is_person(&caller.principal.name) { description.into_personal() } else { description }
@@ -318,23 +318,28 @@ impl Statement {
 }
 
 impl Caller<'_> {
-    fn in_words(&self) -> String {
+    fn in_words(&self) -> Text {
         let name = self.principal.name.as_str();
-        let last = || code(name.rsplit('/').next().unwrap_or(name));
+        let identity = |noun| ObjectName::new(noun, name.rsplit('/').next().unwrap_or(name)).into();
         let who = match (self.principal.kind, self.principal.account()) {
-            _ if name == "*" => "a caller".to_owned(),
-            ("Service", _) => format!("service {}", code(name)),
+            _ if name == "*" => "a caller".into(),
+            ("Service", _) => text!("service {name}", name = Text::name(name)),
             ("Federated", _) => {
-                format!("a user of {}", code(name.split_once("-provider/").map_or(name, |(_, issuer)| issuer)))
+                text!(
+                    "a user of {issuer}",
+                    issuer = Text::name(name.split_once("-provider/").map_or(name, |(_, issuer)| issuer))
+                )
             }
-            (_, Some(account)) if name.ends_with(":root") => format!("account {account}"),
-            _ if name.contains(":role/") => format!("role {}", last()),
-            _ if name.contains(":user/") => format!("user {}", last()),
-            _ => code(name),
+            (_, Some(account)) if name.ends_with(":root") => text!("account {account}", account),
+            _ if name.contains(":role/") => identity("role"),
+            _ if name.contains(":user/") => identity("user"),
+            _ => Text::name(name),
         };
         match self.source {
-            Some((key, value)) if is_public_in_policy(key, value) => format!("{who} for {}", code(value)),
-            Some((key, _)) => format!("{who} with a certain {}", code(key)),
+            Some((key, value)) if is_public_in_policy(key, value) => {
+                text!("{who} for {source}", who, source = Text::name(value))
+            }
+            Some((key, _)) => text!("{who} with a certain {key}", who, key = Text::name(key)),
             None => who,
         }
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use plangate_findings::code;
+use plangate_findings::{Text, text};
 
 use crate::access::iam::compare::{is_covered, on_uncovered_resources};
 use crate::access::iam::gains::uncovered;
@@ -45,8 +45,8 @@ fn still_wanted(mut lost: Statement, allowed: &[&Statement], context: &LossConte
 
 fn describe(lost: &Statement, allowed: &[&Statement], context: &LossContext<'_>) -> Description {
     let (who, place) = match lost.named() {
-        [] => (context.holder.to_owned(), resources(lost, None, 3)),
-        named => (codes(named.iter().map(|Principal { name, .. }| name)), format!(" on {OBJECT}")),
+        [] => (context.holder.clone(), resources(lost, None, 3)),
+        named => (codes(named.iter().map(|Principal { name, .. }| name)), text!(" on {OBJECT}", OBJECT)),
     };
     let actions = actions(lost);
 
@@ -57,19 +57,22 @@ fn describe(lost: &Statement, allowed: &[&Statement], context: &LossContext<'_>)
     let keys = BTreeSet::from_iter(new.map(|one| one.key.as_str()));
 
     Description::reduction(match keys.first() {
-        None => say!("actions-lost", "{who} loses {actions}{place}", who, actions, place)
-            .or_briefly(format!("{who} loses {actions}")),
+        None => say!("actions-lost", "{who} loses|lose {actions}{place}", who, actions, place).or_briefly(text!(
+            "{who} loses|lose {actions}",
+            who,
+            actions
+        )),
         Some(first) => {
             let keys = codes(&keys);
             say!(
                 "new-condition",
-                "{who} has {actions}{place} only under a new condition on {keys}",
+                "{who} has|have {actions}{place} only under a new condition on {keys}",
                 who,
                 actions,
                 place,
                 keys
             )
-            .or_briefly(format!("{who} gets a new condition on {}", code(first)))
+            .or_briefly(text!("{who} gets|get a new condition on {key}", who, key = Text::name(first)))
         }
     })
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use plangate_findings::Severity;
+use plangate_findings::{Severity, Text};
 use plangate_plan::value::Value;
 
 use crate::access::losses::row::{Place, Row};
@@ -20,7 +20,7 @@ pub(super) struct Comparison<'r> {
     /// The actions and resources that a caller loses while it keeps others.
     pub(super) reduced: Vec<Description>,
     /// The headline of a connection that gets another port here.
-    pub(super) moved: Option<String>,
+    pub(super) moved: Option<Text>,
     /// Whether all that the holder has afterwards could be read.
     pub(super) is_understood: bool,
     /// These two are as in [`super::Losses`].

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 use plangate_base::hashing::HashMap;
-use plangate_findings::code;
+use plangate_findings::{ObjectName, Text, text};
 use plangate_plan::value::Value;
 use plangate_plan::yaml;
 
@@ -105,14 +105,14 @@ pub(super) fn compare<'r>(
         let is_destroyed =
             |name: &str| ["aws_iam_user", "postgresql_role"].iter().any(|kind| objects.is_destroyed(kind, name));
         let is_lost = |member: &&Member| !remaining.contains(&member.name) && !is_destroyed(&member.name);
-        let holder = if name.is_empty() { (*noun).to_owned() } else { format!("{noun} {}", code(name)) };
+        let holder = if name.is_empty() { text!("{noun}", noun) } else { ObjectName::new(*noun, name).into() };
 
         let comparisons = account.changes.iter().map(|(place, [old, _])| {
             let lost = old.iter().filter(is_lost).map(|member| {
                 let description = Description::loss(say!(
                     "member-lost",
                     "{member} loses access to {holder}",
-                    member = code(&member.name),
+                    member = Text::name(&member.name),
                     holder
                 ));
                 if member.is_person { description.into_personal() } else { description }

@@ -6,7 +6,7 @@ mod managed;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
-use plangate_findings::code;
+use plangate_findings::{ObjectName, Text, text};
 use plangate_plan::value::Value;
 
 use crate::access::evaluate::merged_policies;
@@ -18,7 +18,7 @@ use crate::access::losses::visible_texts;
 use crate::access::row_shape::permission;
 use crate::access::step_budget::StepBudget;
 use crate::access::table::{self, AccessType, AttributeRule, Presence, RowShape, WithoutPolicy};
-use crate::description::{ANY_HOLDER, Description, OBJECT};
+use crate::description::{Description, OBJECT, any_holder};
 use crate::index::Lifetimes;
 use crate::sentence::say;
 
@@ -149,46 +149,45 @@ fn compare_holder<'r>(
     let has = |grants: &[Grant], name: &String| names(grants).any(|other| other == name);
 
     let changes = account.changes.iter().take_while(|_| !context.budget.is_spent());
-    let comparisons =
-        changes.map(|(place, [old_grants, new_grants])| {
-            let sides = [old_grants, new_grants].map(|grants| statements(grants));
-            let known = differences.remove(place).filter(|known| known.sides == sides);
-            let difference = known.unwrap_or_else(|| Difference::new(sides, context.budget));
-            let Difference { sides: [old, new], dropped, added } = &*differences.entry(*place).or_insert(difference);
+    let comparisons = changes.map(|(place, [old_grants, new_grants])| {
+        let sides = [old_grants, new_grants].map(|grants| statements(grants));
+        let known = differences.remove(place).filter(|known| known.sides == sides);
+        let difference = known.unwrap_or_else(|| Difference::new(sides, context.budget));
+        let Difference { sides: [old, new], dropped, added } = &*differences.entry(*place).or_insert(difference);
 
-            let mut lost = iam::losses(dropped, &after, context);
-            lost.extend(iam::new_denials(new, &before, context));
-            if holder.is_limit() && iam::ends_full_access([old, new], &after, holder.is_resource) {
-                lost = vec![Description::loss(say!(
-                    "limited",
-                    "{holder} is now limited to what the policy lists",
-                    holder = context.holder
-                ))];
-            }
-            lost.extend(
-                names(old_grants)
-                    .filter(|name| !has(&account.after, name))
-                    .map(|name| Description::loss(iam::lost_policy(context.holder, name))),
-            );
-            let mut lockouts = names(new_grants).filter(|name| !has(&account.before, name) && denies_everything(name));
-            lost.extend(lockouts.next().map(|_| {
-                Description::loss(say!("denied-all", "{holder} is denied everything", holder = context.holder))
-            }));
-            if !holder.is_resource && [USER, GROUP, PERMISSION_SET].contains(&holder.kind.as_str()) {
-                lost = lost.into_iter().map(Description::into_personal).collect();
-            }
+        let mut lost = iam::losses(dropped, &after, context);
+        lost.extend(iam::new_denials(new, &before, context));
+        if holder.is_limit() && iam::ends_full_access([old, new], &after, holder.is_resource) {
+            lost = vec![Description::loss(say!(
+                "limited",
+                "{holder} is|are now limited to what the policy lists",
+                holder = context.holder
+            ))];
+        }
+        lost.extend(
+            names(old_grants)
+                .filter(|name| !has(&account.after, name))
+                .map(|name| Description::loss(iam::lost_policy(context.holder, name))),
+        );
+        let mut lockouts = names(new_grants).filter(|name| !has(&account.before, name) && denies_everything(name));
+        lost.extend(lockouts.next().map(|_| {
+            Description::loss(say!("denied-all", "{holder} is|are denied everything", holder = context.holder))
+        }));
+        if !holder.is_resource && [USER, GROUP, PERMISSION_SET].contains(&holder.kind.as_str()) {
+            lost = lost.into_iter().map(Description::into_personal).collect();
+        }
 
-            let keeps_limits = !iam::widens(&old.only(false), &after.only(false), context.budget);
-            let is_repeated = keeps_limits
-                && (*new != IamPolicy::empty() || names(new_grants).next().is_some())
-                && !iam::widens(&before.only(true), &added.only(true), context.budget)
-                && names(new_grants).all(|name| has(&account.before, name));
-            // A new managed policy whose text the plan lacks may allow the rest.
-            let has_successor = names(&account.after).any(|name| !has(&account.before, name));
-            let context = LossContext { budget: budget_for_reductions, ..*context };
-            let reduced = if has_successor { Vec::new() } else { iam::reductions(dropped, &after, &context) };
-            Comparison { reduced, ..Comparison::new(*place, lost, keeps_limits, is_repeated) }
-        });
+        let keeps_limits = !iam::widens(&old.only(false), &after.only(false), context.budget);
+        let is_repeated = keeps_limits
+            && (*new != IamPolicy::empty() || names(new_grants).next().is_some())
+            && !iam::widens(&before.only(true), &added.only(true), context.budget)
+            && names(new_grants).all(|name| has(&account.before, name));
+        // A new managed policy whose text the plan lacks may allow the rest.
+        let has_successor = names(&account.after).any(|name| !has(&account.before, name));
+        let context = LossContext { budget: budget_for_reductions, ..*context };
+        let reduced = if has_successor { Vec::new() } else { iam::reductions(dropped, &after, &context) };
+        Comparison { reduced, ..Comparison::new(*place, lost, keeps_limits, is_repeated) }
+    });
     comparisons.collect()
 }
 
@@ -217,16 +216,16 @@ impl Holder {
         ["aws_vpc_endpoint", "aws_organizations_policy", UNIT].contains(&self.kind.as_str())
     }
 
-    fn in_words(&self) -> String {
+    fn in_words(&self) -> Text {
         let noun = match self.kind.as_str() {
-            _ if self.is_resource || self.name.is_empty() => return OBJECT.to_owned(),
-            ANYONE => return format!("{ANY_HOLDER} {OBJECT}"),
-            "aws_organizations_policy" => return format!("every account with {OBJECT}"),
+            _ if self.is_resource || self.name.is_empty() => return OBJECT.into(),
+            ANYONE => return any_holder(),
+            "aws_organizations_policy" => return text!("every account with {OBJECT}", OBJECT),
             UNIT => "every identity in",
             PERMISSION_SET => "permission set",
             kind => kind.trim_start_matches("aws_iam_"),
         };
-        format!("{noun} {}", code(self.name.rsplit('/').next().unwrap_or_default()))
+        ObjectName::new(noun, self.name.rsplit('/').next().unwrap_or_default()).into()
     }
 }
 

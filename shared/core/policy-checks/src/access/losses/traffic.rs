@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_findings::{Severity, code};
+use plangate_findings::{Severity, Text};
 use plangate_plan::network::{ListKind, Peer, Protocol, Rule, is_outgoing};
 use plangate_plan::value::Value;
 
@@ -96,8 +96,13 @@ impl Holder {
             rule.allows && !has.covers(rule, budget) && !matches!(&rule.peer, Peer::Named(id) if is_destroyed(id))
         };
 
-        let whole =
-            RuleList { before, after, name: "", is_outgoing: self.is_outgoing, is_acl: self.kind == ListKind::Acl };
+        let whole = RuleList {
+            before,
+            after,
+            name: &Text::default(),
+            is_outgoing: self.is_outgoing,
+            is_acl: self.kind == ListKind::Acl,
+        };
         let moves = match self.kind {
             // Better words must not use up the steps on which findings depend.
             ListKind::Group if !self.id.is_empty() => moved_ports::headlines(&whole, &self.id, &budget.another()),
@@ -117,7 +122,7 @@ impl Holder {
                 ListKind::Routes => budget.spend_many(after.len()).then(|| lost_route(rule, after, &name)),
                 _ => {
                     let mut closing = list.closing(rule, budget)?;
-                    moves.get(rule).into_iter().for_each(|words| closing.text.reword(words));
+                    moves.get(rule).into_iter().for_each(|words| closing.text.reword(words.clone()));
                     Some(closing)
                 }
             }));
@@ -133,10 +138,10 @@ impl Holder {
     }
 }
 
-fn lost_route(route: &Rule, remaining: &[Rule], table: &str) -> Description {
+fn lost_route(route: &Rule, remaining: &[Rule], table: &Text) -> Description {
     let target = |route: &Rule| match &route.traffic.protocol {
-        Protocol::Via(kind, Peer::Named(id)) => (*kind, code(id)),
-        Protocol::Via(kind, _) => (*kind, "a target that is unknown or redacted".to_owned()),
+        Protocol::Via(kind, Peer::Named(id)) => (*kind, Text::name(id)),
+        Protocol::Via(kind, _) => (*kind, "a target that is unknown or redacted".into()),
         _ => Default::default(),
     };
     let (destination, (kind, old)) = (network::in_words(&route.peer), target(route));
@@ -144,7 +149,7 @@ fn lost_route(route: &Rule, remaining: &[Rule], table: &str) -> Description {
     let Some((new_kind, new)) = remaining.iter().find(|other| other.peer == route.peer).map(target) else {
         return Description::loss(say!(
             "route-lost",
-            "{table} loses its route to {destination}, through {old}",
+            "{table} loses its route to {destination}~, through {old}",
             table,
             destination,
             old
@@ -152,7 +157,7 @@ fn lost_route(route: &Rule, remaining: &[Rule], table: &str) -> Description {
     };
     let description = Description::loss(say!(
         "rerouted",
-        "{table} reroutes {destination}: {old} → {new}",
+        "{table} reroutes {destination}~: {old} → {new}",
         table,
         destination,
         new,

@@ -1,7 +1,7 @@
 //! Says which traffic the rules of a security group or a network ACL no longer allow. A source that keeps one of a rule's ports
 //! loses nothing here, and neither does the public.
 
-use plangate_findings::{Severity, code};
+use plangate_findings::{ObjectName, Severity, Text, text};
 use plangate_plan::network::{Peer, Rule, Traffic};
 
 use crate::access::network::coverage::Coverage;
@@ -17,7 +17,7 @@ pub(in crate::access) struct RuleList<'l> {
     pub(in crate::access) before: &'l [Rule],
     pub(in crate::access) after: &'l [Rule],
     /// The group or the ACL, in words.
-    pub(in crate::access) name: &'l str,
+    pub(in crate::access) name: &'l Text,
     pub(in crate::access) is_outgoing: bool,
     /// An ACL has no state, so its rules for all addresses also admit the responses to a subnet's own requests.
     pub(in crate::access) is_acl: bool,
@@ -46,20 +46,21 @@ impl RuleList<'_> {
         }
 
         let keeps_part = peers.iter().any(|other| share_addresses(&rule.peer, &other.peer));
-        let peer = format!("{}{}", if keeps_part { "a part of " } else { "" }, in_words(&rule.peer));
+        let peer =
+            text!("{share}{peer}", share = if keeps_part { "a part of " } else { "" }, peer = in_words(&rule.peer));
         let mut description = Description::loss(match self.is_outgoing {
             true => say!(
                 "egress-lost",
-                "{list} can no longer reach {peer} on {ports}",
+                "{list} can|can no longer reach {peer} on {ports}",
                 list = self.name,
                 peer,
-                ports = rule.traffic
+                ports = rule.traffic.to_string()
             ),
             false => say!(
                 "ingress-lost",
                 "{peer} loses access to {ports} of {list}",
                 peer,
-                ports = rule.traffic,
+                ports = rule.traffic.to_string(),
                 list = self.name
             ),
         });
@@ -94,9 +95,9 @@ impl RuleList<'_> {
         let direction = if self.is_outgoing { "to" } else { "from" };
         let text = say!(
             "acl-denies",
-            "{list} now denies {ports} {direction} {peer}",
+            "{list} now denies|deny {ports} {direction} {peer}",
             list = self.name,
-            ports = rule.traffic,
+            ports = rule.traffic.to_string(),
             direction,
             peer = in_words(&rule.peer)
         );
@@ -112,8 +113,8 @@ impl RuleList<'_> {
 }
 
 /// Names a group or an ACL in a sentence.
-pub(in crate::access) fn list_name(noun: &str, id: &str, is_own_resource: bool) -> String {
-    if is_own_resource || id.is_empty() { OBJECT.to_owned() } else { format!("{noun} {}", code(id)) }
+pub(in crate::access) fn list_name(noun: &str, id: &str, is_own_resource: bool) -> Text {
+    if is_own_resource || id.is_empty() { OBJECT.into() } else { ObjectName::new(noun, id).into() }
 }
 
 fn any_traffic(peer: &Peer) -> Rule {
@@ -133,12 +134,12 @@ fn share_addresses(one: &Peer, other: &Peer) -> bool {
     matches!((one, other), (Peer::Addresses(one), Peer::Addresses(other)) if one.covers(other))
 }
 
-pub(in crate::access) fn in_words(peer: &Peer) -> String {
+pub(in crate::access) fn in_words(peer: &Peer) -> Text {
     match peer {
-        Peer::Addresses(range) if range.is_everything() => format!("any address ({range})"),
-        Peer::Addresses(range) => range.to_string(),
-        Peer::Itself => "the group itself".to_owned(),
-        Peer::Unseen { .. } => "a group that is unknown or redacted".to_owned(),
-        Peer::Named(name) => code(name),
+        Peer::Addresses(range) if range.is_everything() => format!("any address ({range})").into(),
+        Peer::Addresses(range) => range.to_string().into(),
+        Peer::Itself => "the group itself".into(),
+        Peer::Unseen { .. } => "a group that is unknown or redacted".into(),
+        Peer::Named(name) => Text::name(name),
     }
 }

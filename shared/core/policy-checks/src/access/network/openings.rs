@@ -1,14 +1,12 @@
 //! Says which traffic the rules of a security group newly allow.
 
-use plangate_findings::{Grade, Severity, code};
+use plangate_findings::{Grade, Severity, Text};
 use plangate_plan::network::{Peer, Protocol, Rule};
 
 use crate::access::network::coverage::Coverage;
 use crate::access::step_budget::StepBudget;
 use crate::description::Description;
 use crate::sentence::say;
-
-const GROUP: &str = "the security group";
 
 /// One description for each rule of `after` that allows more than `before`.
 pub(in crate::access) fn openings(
@@ -21,22 +19,22 @@ pub(in crate::access) fn openings(
     let was_website =
         before.iter().any(|rule| is_web(rule) && matches!(&rule.peer, Peer::Addresses(range) if range.is_vast()));
     let opening = |rule: &Rule| {
-        let (peer, grade, possible): (_, _, &[Grade]) = match &rule.peer {
-            Peer::Addresses(range) if range.is_everything() => ("the internet".to_owned(), Grade::Public, &[]),
-            Peer::Addresses(range) if range.is_private() => (range.to_string(), Grade::FurtherActions, &[]),
-            Peer::Addresses(range) if range.is_vast() => (range.to_string(), Grade::Public, &[]),
-            Peer::Addresses(range) => (range.to_string(), Grade::OtherAccount, &[]),
+        let (peer, grade, possible): (Text, _, &[Grade]) = match &rule.peer {
+            Peer::Addresses(range) if range.is_everything() => ("the internet".into(), Grade::Public, &[]),
+            Peer::Addresses(range) if range.is_private() => (range.to_string().into(), Grade::FurtherActions, &[]),
+            Peer::Addresses(range) if range.is_vast() => (range.to_string().into(), Grade::Public, &[]),
+            Peer::Addresses(range) => (range.to_string().into(), Grade::OtherAccount, &[]),
             Peer::Unseen { .. } => return Description::unseen("widen access"),
-            Peer::Itself => ("its own members".to_owned(), Grade::FurtherActions, &[]),
-            Peer::Named(name) if name.contains('/') => (code(name), Grade::OtherAccount, &[]),
+            Peer::Itself => ("its own members".into(), Grade::FurtherActions, &[]),
+            Peer::Named(name) if name.contains('/') => (Text::name(name), Grade::OtherAccount, &[]),
             // A prefix list can have any address.
-            Peer::Named(name) if name.starts_with("pl-") => (code(name), Grade::FurtherActions, &[Grade::Public]),
-            Peer::Named(name) => (code(name), Grade::FurtherActions, &[]),
+            Peer::Named(name) if name.starts_with("pl-") => (Text::name(name), Grade::FurtherActions, &[Grade::Public]),
+            Peer::Named(name) => (Text::name(name), Grade::FurtherActions, &[]),
         };
         let ports = &rule.traffic;
         if is_outgoing {
             return Description::graded(
-                say!("egress", "the security group can reach {peer} on {ports}", peer, ports).about(GROUP),
+                say!("egress", "<the security group> can|can reach {peer} on {ports}", peer, ports = ports.to_string()),
                 [Grade::FurtherActions],
             );
         }
@@ -44,8 +42,8 @@ pub(in crate::access) fn openings(
         let verb = if is_one { "opens" } else { "open" };
         // Only with both groups can a reader see that a rule is the wrong way round.
         let text = match &rule.peer {
-            Peer::Addresses(_) => say!("opens", "{ports} {verb} to {peer}", ports, verb, peer),
-            _ => say!("admits", "the security group admits {peer} on {ports}", peer, ports).about(GROUP),
+            Peer::Addresses(_) => say!("opens", "{ports} {verb} to {peer}", ports = ports.to_string(), verb, peer),
+            _ => say!("admits", "<the security group> admits|admit {peer} on {ports}", peer, ports = ports.to_string()),
         };
         let opening = Description { possible, ..Description::graded(text, [grade]) };
         match is_web(rule) && grade != Grade::FurtherActions {

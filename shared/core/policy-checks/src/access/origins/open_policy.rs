@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_findings::Severity;
+use plangate_findings::{Part, Severity};
 use plangate_plan::document::{Reference, Referred};
 use plangate_plan::value::Value;
 use plangate_predictions::policy_document::render;
@@ -181,7 +181,7 @@ pub(super) fn gains<'a>(
             let mut description = of_policy(former, text)?;
             if unbounded {
                 // The wildcard is only the worst case.
-                description.replace(iam::ALL_RESOURCES, "resources that are unknown until apply");
+                description.substitute(&Part::AllResources, &"resources that are unknown until apply".into());
                 description.severity = description.severity.filter(|severity| *severity != Severity::High);
             }
             all.push(description);

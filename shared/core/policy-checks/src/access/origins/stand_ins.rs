@@ -1,6 +1,6 @@
 //! Names that stand in for unknown values while the ordinary rules describe a change. The sentence then gets the addresses back.
 
-use plangate_findings::{Grade, Severity, code};
+use plangate_findings::{Grade, Severity, Text, text};
 use plangate_plan::address::{is_managed, type_of_address};
 use plangate_plan::document::{Reference, Referred};
 use plangate_plan::value::Value;
@@ -19,7 +19,7 @@ const FOREIGN_ARNS: [&str; 4] = ["_accepter", "_association", "_attachment", "_s
 pub(super) struct StandIns<'s> {
     account: Option<&'s str>,
     /// Each with the words that replace it.
-    words: Vec<(String, String)>,
+    words: Vec<(Text, Text)>,
     /// Whether one of them can be a security group of another account.
     has_unproven_group: bool,
 }
@@ -31,9 +31,9 @@ impl<'s> StandIns<'s> {
         if is_ambiguous { None } else { Some(Self { account, words: Vec::new(), has_unproven_group: false }) }
     }
 
-    fn add(&mut self, prefix: &str, words: String) -> Value<'static> {
+    fn add(&mut self, prefix: &str, words: Text) -> Value<'static> {
         let name = format!("{prefix}{MARK}{}", self.words.len());
-        self.words.push((code(&name), words));
+        self.words.push((Text::name(&name), words));
         Value::String(name.into())
     }
 
@@ -42,10 +42,10 @@ impl<'s> StandIns<'s> {
         let references = proven(attribute).map(|origin| origin.referred.all()).unwrap_or_default();
         let is_id = |one: &Reference| is_attribute_of(one, "aws_security_group", &["id"]);
         let mut ids: Vec<Value<'static>> = if !references.is_empty() && references.iter().all(is_id) {
-            references.iter().map(|one| self.add("sg-", code(&one.address))).collect()
+            references.iter().map(|one| self.add("sg-", Text::name(&one.address))).collect()
         } else {
             self.has_unproven_group = true;
-            vec![self.add("sg-", format!("a group {}", made_from(attribute)))]
+            vec![self.add("sg-", text!("a group {origin}", origin = made_from(attribute)))]
         };
         if is_list(&attribute.path) { Value::Array(ids.into()) } else { ids.pop().unwrap_or(Value::Null) }
     }
@@ -65,13 +65,13 @@ impl<'s> StandIns<'s> {
         // If the account is not known, this one counts as another.
         let prefix =
             format!("arn:aws:iam::{}:role/", self.account.filter(|own| !own.is_empty()).unwrap_or(UNKNOWN_ACCOUNT));
-        Some(self.add(&prefix, code(&reference.address)))
+        Some(self.add(&prefix, Text::name(&reference.address)))
     }
 
     /// The description with addresses in place of the stand-ins.
     pub(super) fn restored(&self, mut description: Description) -> Description {
         for (name, words) in &self.words {
-            description.replace(name, words);
+            name.parts().iter().for_each(|name| description.substitute(name, words));
         }
         if self.has_unproven_group {
             description.is_vague |= self.words.len() == 1
@@ -121,11 +121,14 @@ pub(super) fn is_list(path: &str) -> bool {
 }
 
 /// The end of a sentence about a value without a proof.
-pub(super) fn made_from(attribute: &Attribute<Value<'_>>) -> String {
+pub(super) fn made_from(attribute: &Attribute<Value<'_>>) -> Text {
     match &attribute.origin {
         Some(origin) if !origin.referred.all().is_empty() => {
-            format!("that depends on {}", codes(origin.referred.all().iter().map(|one| &one.address)))
+            text!(
+                "that depends on {addresses}",
+                addresses = codes(origin.referred.all().iter().map(|one| &one.address))
+            )
         }
-        _ => "that is unknown until apply".to_owned(),
+        _ => "that is unknown until apply".into(),
     }
 }

@@ -2,7 +2,7 @@
 
 use std::net::Ipv4Addr;
 
-use plangate_findings::{Grade, code};
+use plangate_findings::{Grade, Text, text};
 use plangate_plan::value::Value;
 
 use crate::access::sentences::sources;
@@ -47,11 +47,11 @@ fn assignment(resource: &Value<'_>) -> Description {
     let built_in = ROLES.iter().find(|(known, _)| id.is_some_and(|id| id.eq_ignore_ascii_case(known)));
     let role = visible(resource.get("role_definition_name")).or(built_in.map(|(_, name)| *name)).or(id);
     let scope = match visible(resource.get("scope")).map(|scope| Vec::from_iter(scope.split('/'))).as_deref() {
-        Some(["", "subscriptions", id]) => format!("subscription {}", code(id)),
-        Some([.., kind, name]) => code(&format!("{kind}/{name}")),
+        Some(["", "subscriptions", id]) => text!("subscription {id}", id = Text::name(id)),
+        Some([.., kind, name]) => Text::name(&format!("{kind}/{name}")),
         _ => named(resource.get("scope"), "scope"),
     };
-    let what = role.map_or("an unknown or redacted role".to_owned(), quoted);
+    let what = role.map_or("an unknown or redacted role".into(), quoted);
     let text = say!(
         "assigns",
         "Gives {what} on {scope} to {principal}",
@@ -79,7 +79,7 @@ fn definition(role: &Value<'_>) -> Vec<Description> {
         .filter(|action| action.ends_with('*') || action.starts_with("Microsoft.Authorization/roleAssignments/w"));
     let grant = |action| {
         Description::graded(
-            say!("role-allows", "The role allows {action}", action = code(action)),
+            say!("role-allows", "The role allows {action}", action = Text::name(action)),
             [Grade::Administrative],
         )
     };

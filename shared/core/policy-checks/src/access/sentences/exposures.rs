@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::words::has_word;
-use plangate_findings::{Severity, code};
+use plangate_findings::{Severity, Text, text};
 use plangate_plan::actions::Actions;
 use plangate_plan::network::AddressRange;
 use plangate_plan::value::Value;
@@ -48,26 +48,29 @@ pub(in crate::access) fn describe(change: Change<'_>, name: Option<&str>) -> Opt
         for text in texts.difference(former) {
             let Some(exposure) = exposure(change.kind, path, &text.to_lowercase(), former) else { continue };
             let value = text.rsplit('/').next().unwrap_or(text);
-            let (name, value) = (code(&path.join(".")), quoted(value));
-            let say = |claim, what: &str, severity| {
-                let words = format!("{OBJECT} {what}: {name} is {value}");
+            let (name, value) = (Text::name(&path.join(".")), quoted(value));
+            let say = |claim, template, severity| {
+                let what = Text::from_template(template, &[("OBJECT", &OBJECT)]);
+                let words = text!("{what}~: {name} is {value}", what, name, value);
                 Description::ungraded(Sentence::new(claim, &[&OBJECT, &name, &value], words)).with_severity(severity)
             };
             let is_ordinary = is_new && !SENSITIVE_TYPES.split_whitespace().any(|part| change.kind.contains(part));
 
             all.push(match exposure {
                 Exposure::PublicAddress => {
-                    say("exposed-address", "gets a public IP address", Severity::Medium).into_website()
+                    say("exposed-address", "{OBJECT} gets|get a public IP address", Severity::Medium).into_website()
                 }
-                Exposure::Public if is_ordinary => say("exposed-new", "will be public", Severity::Medium),
+                Exposure::Public if is_ordinary => say("exposed-new", "{OBJECT} will|will be public", Severity::Medium),
                 Exposure::Public if admits_only_some(&new) => {
-                    say("exposed-to-some", "opens to the listed public addresses", Severity::High)
+                    say("exposed-to-some", "{OBJECT} opens|open to the listed public addresses", Severity::High)
                 }
-                Exposure::Public => say("exposed-public", "becomes public", Severity::Critical),
-                Exposure::Everybody => say("exposed-to-all", "grants access to anyone", Severity::Critical),
+                Exposure::Public => say("exposed-public", "{OBJECT} becomes|become public", Severity::Critical),
+                Exposure::Everybody => {
+                    say("exposed-to-all", "{OBJECT} grants|grant access to anyone", Severity::Critical)
+                }
                 Exposure::NoAuthentication => say(
                     "exposed-anonymous",
-                    "accepts callers without authentication",
+                    "{OBJECT} accepts|accept callers without authentication",
                     if is_ordinary { Severity::High } else { Severity::Critical },
                 ),
             });
@@ -84,9 +87,9 @@ pub(in crate::access) fn describe(change: Change<'_>, name: Option<&str>) -> Opt
     all.extend(checks(&old).first().filter(|_| is_removed).map(|path| {
         let text = say!(
             "check-removed",
-            "{OBJECT} accepts callers without authentication: the check in {path} is removed",
+            "{OBJECT} accepts|accept callers without authentication~: the check in {path} is removed",
             OBJECT,
-            path = code(path)
+            path = Text::name(path)
         );
         Description::ungraded(text).with_severity(Severity::Critical)
     }));

@@ -1,6 +1,6 @@
 //! What resources of Google grant: roles, and traffic through firewalls.
 
-use plangate_findings::{Grade, code};
+use plangate_findings::{Grade, Text, text};
 use plangate_plan::value::Value;
 
 use crate::access::sentences::sources;
@@ -45,13 +45,13 @@ fn binding(object: &str, resource: &Value<'_>, binding: &Value<'_>) -> Vec<Descr
     let project = visible(resource.get("project"));
     let name =
         if object == "project" { project } else { OBJECTS.split(' ').find_map(|name| visible(resource.get(name))) };
-    let name = name.map_or(String::new(), |name| format!(" {}", quoted(name)));
+    let name = name.map(|name| text!(" {name}", name = quoted(name))).unwrap_or_default();
     let object = in_words(object);
     let role = binding.get("role");
     let members = binding.get("member").as_list().iter().chain(binding.get("members").as_list());
     let grant = |member: &Value<'_>| {
         let whom = match visible(member) {
-            Some(member) => everybody(member).map_or_else(|| code(member), str::to_owned),
+            Some(member) => everybody(member).map_or_else(|| Text::name(member), Text::from),
             None => named(member, "member"),
         };
         let text = say!(
@@ -59,7 +59,7 @@ fn binding(object: &str, resource: &Value<'_>, binding: &Value<'_>) -> Vec<Descr
             "Gives {role} to {whom}, on {on}",
             role = named(role, "role"),
             whom,
-            on = format!("{object}{name}")
+            on = text!("{object}{name}", object, name)
         );
         with_role(with_member(text, visible(member), project), visible(role))
     };

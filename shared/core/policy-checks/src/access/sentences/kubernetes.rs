@@ -1,7 +1,7 @@
 //! What resources of Kubernetes grant: roles, their bindings, services and privileges of pods. Blocks and manifests have the
 //! same fields, in two spellings.
 
-use plangate_findings::{Grade, code};
+use plangate_findings::{Grade, Text, text};
 use plangate_plan::value::Value;
 
 use crate::access::pods;
@@ -41,7 +41,10 @@ fn binding(object: &Value<'_>, scope: &str) -> Vec<Description> {
     let grant = |subject: &Value<'_>| {
         let name = subject.get("name");
         let everybody = EVERYBODY.iter().find(|(known, _)| visible(name) == Some(known));
-        let whom = everybody.map_or_else(|| named(name, "subject"), |(name, words)| format!("{words} (`{name}`)"));
+        let whom = everybody.map_or_else(
+            || named(name, "subject"),
+            |(name, words)| text!("{words} ({name})", words, name = Text::name(name)),
+        );
         let text = say!("binds", "Gives {role} to {whom}, in {scope}", role = named(role, "role"), scope, whom);
         let mut description = match visible(subject.get("kind")) {
             _ if everybody.is_some() => Description::graded(text, [Grade::Public]),
@@ -69,8 +72,8 @@ fn role(object: &Value<'_>) -> Vec<Description> {
         }
         let gives_rights = verbs.iter().any(|verb| ["*", "bind", "escalate", "impersonate"].contains(verb));
         let grade = (gives_rights || objects.contains(&"*")).then_some(Grade::Administrative);
-        let what = if verbs.contains(&"*") { "every action (`*`)".to_owned() } else { all_quoted(verbs) };
-        let on = if objects.contains(&"*") { "every resource (`*`)".to_owned() } else { all_quoted(objects) };
+        let what = if verbs.contains(&"*") { "every action (`*`)".into() } else { all_quoted(verbs) };
+        let on = if objects.contains(&"*") { "every resource (`*`)".into() } else { all_quoted(objects) };
         Some(Description::graded(say!("role-allows", "Allows {what} on {on}", what, on), grade).possibly(Grade::ALL))
     };
     either(object, "rule", "rules").into_iter().filter_map(grant).collect()
@@ -109,7 +112,11 @@ fn service(object: &Value<'_>, budget: &StepBudget) -> Vec<Description> {
             let names = either(object, "spec.external_name", "spec.externalName").into_iter().filter_map(visible);
             names
                 .map(|name| {
-                    Description::ungraded(say!("external-name", "The service points to {name}", name = code(name)))
+                    Description::ungraded(say!(
+                        "external-name",
+                        "The service points to {name}",
+                        name = Text::name(name)
+                    ))
                 })
                 .collect()
         }

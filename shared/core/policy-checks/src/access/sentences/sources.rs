@@ -3,7 +3,7 @@
 use std::fmt;
 
 use plangate_base::words::has_part;
-use plangate_findings::{Grade, code};
+use plangate_findings::{Grade, Text, ToText, text};
 use plangate_plan::network::AddressRange;
 use plangate_plan::value::Value;
 
@@ -11,7 +11,7 @@ use crate::access::network::is_web_port;
 use crate::access::sentences::wording::{named, visible};
 use crate::access::step_budget::StepBudget;
 use crate::description::{Description, OBJECT};
-use crate::sentence::say;
+use crate::sentence::Sentence;
 
 /// Parts of the names of attributes that list admitted addresses, in any provider.
 pub(in crate::access) const ADDRESS_LISTS: [&str; 10] = [
@@ -32,30 +32,44 @@ const MAX_PAIRS: usize = 1000;
 /// The ports of a rule.
 pub(super) struct Ports {
     /// "port 22", "UDP ports 1000-2000" or "all ports".
-    words: String,
+    words: Text,
+    is_plural: bool,
     /// The number, if it is one TCP port.
     only: Option<u16>,
 }
 
 impl Ports {
     pub(super) fn of(&self, owner: &str) -> Self {
-        Self { words: format!("{} of {owner}", self.words), only: self.only }
+        Self { words: text!("{ports} of {owner}", ports = self.words, owner), ..*self }
     }
 }
 
 impl fmt::Display for Ports {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.words)
+        self.words.fmt(f)
+    }
+}
+
+impl ToText for Ports {
+    fn append_to(&self, text: &mut Text) {
+        text.append(&self.words);
     }
 }
 
 ///  A source is a range, or a name such as a tag of Google or a service tag of Azure.
 fn opened(ports: &Ports, source: &Value<'_>) -> Description {
-    let Ports { words: what, only: port } = ports;
-    let verb = if what.contains("ports") { "open" } else { "opens" };
-    let opens = |whom: &str| say!("opens", "{what} {verb} to {whom}", what, verb, whom);
+    let Ports { words: what, is_plural, only: port } = ports;
+    let verb = if *is_plural { "open" } else { "opens" };
+    let opens = |whom: Text| {
+        let words = if *is_plural {
+            text!("{what} open to {whom}", what, whom)
+        } else {
+            text!("{what} opens|open to {whom}", what, whom)
+        };
+        Sentence::new("opens", &[what, &verb, &whom], words)
+    };
     let to = |whom: &str, grade| {
-        let opening = Description::graded(opens(whom), [grade]);
+        let opening = Description::graded(opens(whom.to_owned().into()), [grade]);
         if port.is_some_and(is_web_port) && grade != Grade::FurtherActions { opening.into_website() } else { opening }
     };
     let text = visible(source).unwrap_or_default();
@@ -65,7 +79,7 @@ fn opened(ports: &Ports, source: &Value<'_>) -> Description {
         Some(range) if range.is_vast() => to(&range.to_string(), Grade::Public),
         Some(range) => to(&range.to_string(), Grade::OtherAccount),
         None if ["*", "any", "internet"].contains(&&*text.to_lowercase()) => to("the internet", Grade::Public),
-        None => Description::ungraded(opens(&named(source, "source"))),
+        None => Description::ungraded(opens(named(source, "source"))),
     }
 }
 
@@ -81,23 +95,24 @@ pub(super) fn all_opened(ports: &[Ports], sources: &[&Value<'_>], budget: &StepB
 /// No port means all.
 pub(super) fn ports(protocol: &Value<'_>, port: &Value<'_>) -> Ports {
     let is_tcp = visible(protocol).is_none_or(|name| ["tcp", "6", "*"].contains(&&*name.to_lowercase()));
-    Ports {
-        words: ports_in_words(protocol, port),
-        only: visible(port).filter(|_| is_tcp).and_then(|port| port.parse().ok()),
-    }
+    let (words, is_plural) = ports_in_words(protocol, port);
+    Ports { words, is_plural, only: visible(port).filter(|_| is_tcp).and_then(|port| port.parse().ok()) }
 }
 
-fn ports_in_words(protocol: &Value<'_>, port: &Value<'_>) -> String {
+/// Also returns whether they are several.
+fn ports_in_words(protocol: &Value<'_>, port: &Value<'_>) -> (Text, bool) {
     let protocol = match visible(protocol).map(str::to_lowercase).as_deref() {
         None | Some("*" | "all" | "tcp" | "6") => "",
         Some("udp" | "17") => "UDP ",
-        Some(other) => return format!("protocol {}", code(other)),
+        Some(other) => return (text!("protocol {name}", name = Text::name(other)), false),
     };
     match visible(port) {
-        _ if port.is_empty() => format!("all {protocol}ports"),
-        Some("*" | "0-65535") => format!("all {protocol}ports"),
-        Some(port) if port.bytes().all(|byte| byte.is_ascii_digit()) => format!("{protocol}port {port}"),
-        _ => format!("{protocol}ports {}", named(port, "range")),
+        _ if port.is_empty() => (text!("all {protocol}ports", protocol), true),
+        Some("*" | "0-65535") => (text!("all {protocol}ports", protocol), true),
+        Some(port) if port.bytes().all(|byte| byte.is_ascii_digit()) => {
+            (text!("{protocol}port {port}", protocol, port), false)
+        }
+        _ => (text!("{protocol}ports {range}", protocol, range = named(port, "range")), true),
     }
 }
 
@@ -105,7 +120,7 @@ fn ports_in_words(protocol: &Value<'_>, port: &Value<'_>) -> String {
 pub(super) fn admitted(name: &str, value: &Value<'_>) -> Vec<Description> {
     if has_part(name, &ADDRESS_LISTS) {
         let ranges = value.leaves().into_iter().filter(|leaf| leaf.text().and_then(AddressRange::parse).is_some());
-        let whole = Ports { words: OBJECT.to_owned(), only: None };
+        let whole = Ports { words: OBJECT.into(), is_plural: false, only: None };
         return ranges.map(|range| opened(&whole, range).possibly(Grade::ALL)).collect();
     }
 

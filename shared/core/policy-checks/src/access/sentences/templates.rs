@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use plangate_catalog::terms::{Clauses, Test};
-use plangate_findings::Grade;
+use plangate_findings::{Grade, Part, Text};
 use plangate_plan::actions::Actions;
 use plangate_plan::clauses::Subject as _;
 use plangate_plan::value::Value;
@@ -12,8 +12,6 @@ use crate::access::sentences::wording::{all_quoted, at, visible};
 use crate::description::Description;
 use crate::sentence::Sentence;
 use crate::sides::Change;
-
-const SUBJECT_MARKS: [char; 2] = ['<', '>'];
 
 /// The first sentence that fits.
 pub(super) fn describe(change: Change<'_>, path: Option<&str>) -> Option<Description> {
@@ -36,11 +34,10 @@ pub(super) fn describe(change: Change<'_>, path: Option<&str>) -> Option<Descrip
         let says_nothing = one.conditions.is_none()
             && one.grade.is_none()
             && one.text.contains('{')
-            && !values.contains('`')
+            && !words.has(&|part| matches!(part, Part::Name(_)))
             && !one.text.contains('`');
         let own = || format!("{} {position}", plangate_catalog::canonical(change.kind));
-        let subject = one.text.split(SUBJECT_MARKS).nth(1);
-        let text = Sentence { subject, ..Sentence::new(&one.claim.clone().unwrap_or_else(own), &[&values], words) };
+        let text = Sentence::new(&one.claim.clone().unwrap_or_else(own), &[&values], words);
         // A former value can have limited access in any way.
         let possible = if is_new { one.possible_grades() } else { Grade::ALL };
         let description = Description::graded(text, one.grade).possibly(possible);
@@ -63,22 +60,22 @@ fn hold(clauses: &Clauses, resource: &Value<'_>) -> bool {
 }
 
 /// Returns the words, and their values alone. `None` if a value outside of brackets is unset or cannot be seen.
-fn filled(sentence: &str, resource: &Value<'_>) -> Option<(String, String)> {
-    let (mut text, mut all) = (String::new(), String::new());
+fn filled(sentence: &'static str, resource: &Value<'_>) -> Option<(Text, String)> {
+    let (mut text, mut all) = (Text::default(), String::new());
     // The parts outside and inside of brackets alternate.
     for (position, part) in sentence.split(['[', ']']).enumerate() {
         let (part, values) = with_values(part, resource).or_else(|| (position % 2 == 1).then(Default::default))?;
-        text.push_str(&part);
+        text.append(&part);
         all.extend([&values, "\0"]);
     }
     Some((text, all))
 }
 
-fn with_values(part: &str, resource: &Value<'_>) -> Option<(String, String)> {
-    let (mut text, mut all) = (String::new(), String::new());
+fn with_values(part: &'static str, resource: &Value<'_>) -> Option<(Text, String)> {
+    let (mut text, mut all) = (Text::default(), String::new());
     for (position, piece) in part.split(['{', '}']).enumerate() {
         if position % 2 == 0 {
-            text.extend(piece.split(SUBJECT_MARKS));
+            text.append(&Text::from_template(piece, &[]));
             continue;
         }
         let mut values: Vec<&str> = piece.split(',').find_map(|path| {
@@ -87,8 +84,8 @@ fn with_values(part: &str, resource: &Value<'_>) -> Option<(String, String)> {
         })?;
         values.dedup();
         let quoted = all_quoted(values);
-        text.push_str(&quoted);
-        all.push_str(&quoted);
+        text.append(&quoted);
+        all.push_str(&quoted.to_string());
     }
     Some((text, all))
 }

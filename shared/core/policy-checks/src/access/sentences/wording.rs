@@ -1,6 +1,6 @@
 //! Values of a projection as parts of a sentence.
 
-use plangate_findings::code;
+use plangate_findings::{Text, text};
 use plangate_plan::value::Value;
 
 use crate::access::outsiders::host_of;
@@ -26,7 +26,7 @@ pub(super) fn visible<'v>(value: &'v Value<'v>) -> Option<&'v str> {
 }
 
 /// A text, set off from the sentence. Of a URL only the host remains, because its other parts can be credentials.
-pub(super) fn quoted(text: &str) -> String {
+pub(super) fn quoted(text: &str) -> Text {
     let shortened = |word: &str| match word.split_once("://") {
         Some((scheme, _)) if scheme.bytes().all(|byte| byte.is_ascii_alphanumeric()) => {
             format!("{scheme}://{}", host_of(word).unwrap_or("…"))
@@ -34,17 +34,17 @@ pub(super) fn quoted(text: &str) -> String {
         Some(_) => "…".to_owned(),
         None => word.to_owned(),
     };
-    code(&Vec::from_iter(text.split_whitespace().map(shortened)).join(" "))
+    Text::name(&Vec::from_iter(text.split_whitespace().map(shortened)).join(" "))
 }
 
 /// The first of some texts, and the number of the others.
-pub(super) fn all_quoted<'t>(texts: impl IntoIterator<Item = &'t str>) -> String {
-    listed(&Vec::from_iter(texts.into_iter().map(quoted)), ", ")
+pub(super) fn all_quoted<'t>(texts: impl IntoIterator<Item = &'t str>) -> Text {
+    listed(texts.into_iter().map(quoted))
 }
 
 /// A value, or `noun` if it cannot be seen: "an unknown or redacted role".
-pub(super) fn named(value: &Value<'_>, noun: &str) -> String {
-    visible(value).map_or_else(|| format!("an unknown or redacted {noun}"), quoted)
+pub(super) fn named(value: &Value<'_>, noun: &str) -> Text {
+    visible(value).map_or_else(|| text!("an unknown or redacted {noun}", noun), quoted)
 }
 
 /// The name of a type without its prefix: "storage bucket".

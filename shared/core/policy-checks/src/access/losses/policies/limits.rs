@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_findings::{Severity, code};
+use plangate_findings::{ObjectName, Severity, Text, text};
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
 
@@ -14,7 +14,7 @@ use crate::access::losses::ledger::Comparison;
 use crate::access::losses::row::Row;
 use crate::access::losses::visible_texts;
 use crate::access::step_budget::StepBudget;
-use crate::description::{Description, OBJECT, codes};
+use crate::description::{Description, OBJECT, codes, optional_name};
 use crate::index::Lifetimes;
 use crate::sentence::say;
 
@@ -27,10 +27,10 @@ pub(super) fn new_boundary<'r>(
 ) -> Option<Comparison<'r>> {
     let value = Some(row.after.get(BOUNDARY)).filter(|value| row.updates(BOUNDARY) && !value.is_empty())?;
     let name = managed.address(row, &row.after, BOUNDARY).or(value.text());
-    let name = name.map_or(String::new(), |name| format!(" {}", code(name.rsplit('/').next().unwrap_or(name))));
+    let name = optional_name(name.and_then(|name| name.rsplit('/').next()));
     let mut lost = Description::loss(say!(
         "new-boundary",
-        "{OBJECT} is now limited by a permissions boundary{name}",
+        "{OBJECT} is|are now limited by a permissions boundary{name}",
         OBJECT,
         name
     ));
@@ -92,12 +92,16 @@ pub(super) fn exclusive_list<'r>(
     {
         _ if objects.comes_or_goes(&kind, name) => return None,
         Some(lost) if lost.is_empty() => return None,
-        Some(lost) => format!("policy {lost}"),
-        None => format!("every policy that is not in {}", code(attribute)),
+        Some(lost) => text!("policy {lost}", lost),
+        None => text!("every policy that is not in {list}", list = Text::name(attribute)),
     };
 
-    let lost =
-        Description::loss(say!("exclusive", "{holder} loses {what}", holder = format!("{noun} {}", code(name)), what));
+    let lost = Description::loss(say!(
+        "exclusive",
+        "{holder} loses|lose {what}",
+        holder = Text::from(ObjectName::new(noun, name)),
+        what
+    ));
     let lost = if kind == ROLE { lost } else { lost.into_personal() };
     Some(Comparison { lost: vec![lost], ..Comparison::unclear(row.place(Some(attribute))?) })
 }
