@@ -134,6 +134,9 @@ fn nothing_existing_changes_only_with_a_proof() {
         (zone(json!({ "vpc": [{ "vpc_id": "vpc-61615539e51db8db9" }] })), false),
         (zone(json!({ "source": "arn:aws:sqs:eu-west-1:111122223333:other" })), false),
         (zone(json!({ "source": "orders" })), false),
+        (zone(json!({ "key": "1234abcd-12ab-34cd-56ef-1234567890ab" })), false),
+        (zone(json!({ "key": "alias/orders" })), false),
+        (zone(json!({ "key": "alias/aws/sqs" })), true),
         (output("create"), true),
         (output("update"), false),
         (output("delete"), false),
@@ -262,4 +265,45 @@ fn the_roles_of_google_are_lost_only_in_an_object_that_exists() {
         };
         assert_eq!(findings.as_array().unwrap().iter().any(is_loss), is_lost, "{findings}");
     }
+}
+
+fn headlines(rows: Vec<Value>) -> Vec<String> {
+    let report = Project::with_plan(&plan(rows)).json("plan.json");
+    let findings = report["plans"][0]["findings"].as_array().unwrap();
+    findings.iter().map(|one| format!("{} {}", one["severity"], one["headline"])).collect()
+}
+
+#[test]
+fn the_metadata_of_a_new_project_removes_nothing() {
+    let removes = |project: &str| {
+        let rows = [
+            create("google_project.a", &json!({ "name": "Shop", "project_id": "shop" })),
+            create("google_compute_project_metadata.a", &json!({ "project": project })),
+        ];
+        Project::with_plan(&plan(rows)).json("plan.json")["plans"][0]["findings"].to_string().contains("access-lost")
+    };
+    assert!(removes("billing") && !removes("shop"));
+}
+
+#[test]
+fn an_access_policy_of_a_cluster_names_who_gains_it() {
+    let association = |name: &str| {
+        let values = json!({
+            "cluster_name": "shop", "principal_arn": format!("arn:aws:iam::111122223333:role/{name}"),
+            "policy_arn": "arn:aws:eks::aws:cluster-access-policy/AmazonEKSClusterAdminPolicy",
+        });
+        create(&format!("aws_eks_access_policy_association.{name}"), &values)
+    };
+    insta::assert_snapshot!(headlines(vec![association("deploy"), association("support")]).join("\n"));
+}
+
+#[test]
+fn an_object_that_changes_its_address_is_one_row_and_two_findings() {
+    let policy = json!({ "repository": "forge", "policy": "{}" });
+    let rows = vec![
+        row("aws_ecr_lifecycle_policy.old", "delete", &policy, &Value::Null),
+        create("aws_ecr_lifecycle_policy.new", &policy),
+    ];
+    let shown = Project::with_plan(&plan(rows.clone())).review("plan.json").out;
+    assert_eq!((headlines(rows).len(), shown.matches("HIGH").count()), (2, 1), "{shown}");
 }

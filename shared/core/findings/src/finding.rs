@@ -39,6 +39,11 @@ impl Finding {
         self.address.as_deref().filter(|_| self.deposed.is_none())
     }
 
+    /// Whether it says what will break: a need or a constraint of the catalog, or a partial loss of access.
+    pub fn is_breakage(&self) -> bool {
+        self.reason.is_breakage() || matches!(self.detail, Some(Detail::Breaks(_)))
+    }
+
     /// Adds a detail.
     #[must_use]
     pub fn with(self, detail: Detail) -> Self {

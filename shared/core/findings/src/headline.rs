@@ -70,7 +70,7 @@ fn from_detail(finding: &Finding, general: Headline) -> Option<Headline> {
             cause: Some(
                 "that run was applied without a pull request, and from no commit in this branch's history".to_owned(),
             ),
-            ..general.saying(format!("plangate cannot tell whether this undoes {}", inert(run)))
+            ..general.saying(format!("This may undo {}", inert(run)))
         },
         (_, Detail::RepeatsStopped(change)) => {
             general.saying(text!("This may bring back {change}", change = inert(change)))

@@ -74,9 +74,11 @@ pub(super) fn check<'m, 'd>(
                     .as_ref()
                     .is_some_and(|kind| new_objects.contains(&identity(kind, &owner.attribute, &after)))
         };
-        let is_for_new_roles =
-            || google_roles::owner(&row.kind).is_some_and(|owner| new_in_google.has_owner(owner, &after));
-        if row.actions == Actions::Create && (entries.owner.is_some_and(is_new) || is_for_new_roles()) {
+        let is_for_new_in_google = || {
+            let owner = google_roles::owner(&row.kind).or_else(|| entries.owner?.kind.as_deref());
+            owner.is_some_and(|owner| new_in_google.has_owner(owner, &after))
+        };
+        if row.actions == Actions::Create && (entries.owner.is_some_and(is_new) || is_for_new_in_google()) {
             continue;
         }
         let change = Change { kind: &row.kind, actions: &row.actions, before: &before, after: &after };

@@ -17,7 +17,7 @@ mod selection;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_findings::{Detail, Finding, FindingCode, FindingRecord, Severity, filter_path};
+use plangate_findings::{Finding, FindingCode, FindingRecord, Severity, filter_path};
 use plangate_plan::address::type_of_address;
 use plangate_plan::document::{PlanDocument, Prediction, PredictionLimit, Row, Secrecy};
 use plangate_plan::path::{self, is_name};
@@ -381,7 +381,8 @@ fn is_about_values(record: &FindingRecord) -> bool {
     record.to_real_finding().is_some_and(|finding| {
         (matches!(finding.reason, FindingCode::AccessWidened | FindingCode::AccessNotUnderstood)
             || finding.reason.is_harm())
-            && !finding.detail.is_some_and(|detail| detail.is_about_users() || matches!(detail, Detail::Breaks(_)))
+            && !finding.is_breakage()
+            && !finding.detail.is_some_and(|detail| detail.is_about_users())
     })
 }
 

@@ -108,7 +108,8 @@ impl Explanation {
 
 /// Converts findings, each with the names of its workspaces, to the rows of a first screen. Equal headlines share a row. So do many similar ones,
 /// unless they are critical or high. Such a row keeps their severity, number and resources.
-pub(crate) fn to_facts(findings: Vec<(Finding, String)>) -> Vec<Fact> {
+pub(crate) fn to_facts(mut findings: Vec<(Finding, String)>) -> Vec<Fact> {
+    merging::fold_old_addresses(&mut findings);
     let equal = split(findings, |(finding, workspaces)| (finding.headline_key(), workspaces.clone()));
     let findings = equal.into_iter().filter_map(|same| {
         let (mut findings, mut workspaces): (Vec<Finding>, Vec<_>) = same.into_iter().unzip();

@@ -91,15 +91,14 @@ fn other_unreviewable(overview: &Overview, explanation: &Explanation) -> Option<
 
     let others: Vec<_> = others.collect();
     let names = distinct(others.iter().map(|(address, path)| code(if path.is_empty() { address } else { top(path) })));
-    let subject = match names.len() {
+    let names = list_some(names, MAX_NAMED_SETTINGS);
+    let text = match others.len() {
         0 => return None,
-        1 => "it is",
-        _ => "they are",
+        1 => format!("an access setting ({names}) cannot be reviewed, because it is unknown until apply or redacted"),
+        count => format!(
+            "{count} access settings ({names}) cannot be reviewed, because they are unknown until apply or redacted"
+        ),
     };
-    let text = format!(
-        "{} cannot be reviewed, because {subject} unknown until apply or redacted",
-        list_some(names, MAX_NAMED_SETTINGS)
-    );
     Some(Warning::new(text, list_places(others.iter().map(|(address, path)| attribute_place(address, path)))))
 }
 

@@ -287,7 +287,7 @@ fn people_are_told_which_changes_they_cannot_read_and_the_author_why() {
     let (role, task) = ("aws_iam_role.a (assume_role_policy)", "aws_ecs_task_definition.a (containers)");
     assert_eq!(overview.unreadable_changes().unwrap(), format!("2 changes are redacted: {role}, {task}"));
     assert_eq!(
-        overview.unreadable_access().unwrap(),
+        overview.unreadable_access().unwrap().to_string(),
         format!("an access change is redacted and cannot be reviewed: {role}")
     );
     parsed(&plan, |document| {

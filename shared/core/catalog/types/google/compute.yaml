@@ -22,7 +22,7 @@ google_compute_external_vpn_gateway: {access: none}
 google_compute_firewall:
   access: either
   constraints:
-    - {id: denies-all, reason: access-lost, text: "it overrides every ordinary rule",
+    - {id: denies-all, reason: access-lost, text: "it blocks all incoming traffic",
        if: {disabled: unset, priority: {below: 1001}, source_ranges: 0.0.0.0/0, target_tags: unset, target_service_accounts: unset, deny.protocol: all}}
 
 google_compute_firewall_policy: {access: either}
@@ -108,7 +108,7 @@ google_compute_project_default_network_tier: {access: none}
 
 google_compute_project_metadata:
   access: grant
-  setting_of: {attribute: project}
+  setting_of: {attribute: project, type: google_project}
   harms:
     - {reason: access-lost, subject: "{} removes all metadata that it does not list, SSH keys too", change: created}
 

@@ -14,7 +14,7 @@ use crate::access::step_budget::StepBudget;
 use crate::access::table::{AccessType, AttributeRule, RowShape};
 use crate::access::{iam, network, table};
 use crate::description::{Description, OBJECT, any_holder, codes};
-use crate::sentence::say;
+use crate::sentence::{Sentence, say};
 use crate::sides::{Change, without_unseen};
 
 /// Attributes with the ARNs of attached policies.
@@ -168,7 +168,11 @@ impl Subject<'_> {
     fn whole(&self, before: &Value<'_>, after: &Value<'_>) -> Option<Vec<Description>> {
         let mut names = ATTACHED.iter().chain(GRANTEES.iter().filter(|_| SHARES.contains(&self.kind)));
         if let Some(name) = names.find(|name| !before.get(name).is_empty() || !after.get(name).is_empty()) {
-            return self.attribute(name, before.get(name), after.get(name));
+            let mut all = self.attribute(name, before.get(name), after.get(name))?;
+            if let ([only], Some(sentence)) = (all.as_mut_slice(), cluster_access(self.kind, after)) {
+                only.text = sentence;
+            }
+            return Some(all);
         }
         let described = match self.kind {
             kind if after.is_empty()
@@ -290,13 +294,24 @@ impl Subject<'_> {
     }
 }
 
-fn policy_name(arn: &str) -> &str {
+/// An access policy of EKS is gained by the principal beside it.
+fn cluster_access(kind: &str, association: &Value<'_>) -> Option<Sentence> {
+    if kind != "aws_eks_access_policy_association" {
+        return None;
+    }
+    let principal = association.get("principal_arn").text()?;
+    let policy = Text::name(last_name(association.get("policy_arn").text()?));
+    let words = text!("{who} gains policy {policy} on <the cluster>", who = Text::name(last_name(principal)), policy);
+    Some(Sentence::new("gains-cluster-policy", &[&Text::name(principal), &policy], words))
+}
+
+fn last_name(arn: &str) -> &str {
     arn.rsplit('/').next().unwrap_or(arn)
 }
 
 /// A plan does not contain an attached policy. Only the names of those that AWS manages tell something.
 fn attached(arn: &str) -> Description {
-    let (name, is_of_aws) = (policy_name(arn), arn.split(':').nth(4) == Some("aws"));
+    let (name, is_of_aws) = (last_name(arn), arn.split(':').nth(4) == Some("aws"));
     let has = |words: &[&str]| is_of_aws && words.iter().any(|word| name.contains(word));
     let grade =
         if has(&["Admin", "FullAccess", "PowerUserAccess"]) { Grade::Administrative } else { Grade::FurtherActions };

@@ -1,5 +1,6 @@
 //! Finds the constraints of the catalog that a change breaks.
 
+use std::borrow::Cow;
 use std::cell::{LazyCell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -46,7 +47,7 @@ pub(super) fn check(workspace: &Workspace<'_, '_>, budget: &StepBudget) -> Vec<F
             for constraint in constraints {
                 let case = Case { workspace, object, constraint, sides: &sides };
                 let found = if !is_same || reads_changed(constraint) { case.findings(budget) } else { Vec::new() };
-                findings.extend(if found.is_empty() { Vec::from_iter(case.hidden_harm()) } else { found });
+                findings.extend(if found.is_empty() { Vec::from_iter(case.possible_harm()) } else { found });
             }
         }
     }
@@ -69,10 +70,8 @@ impl<'m> Case<'_, '_, 'm, '_> {
             return Vec::new();
         }
 
-        let blocks = |side| constraint.each.as_ref().map(|each| blocks_at(side, &each.names));
-        let (old, new) = (LazyCell::new(|| blocks(before)), blocks(after));
-        let old = || old.as_deref().unwrap_or(std::slice::from_ref(before));
-        let new = new.as_deref().unwrap_or(std::slice::from_ref(after));
+        let (old, new) = (LazyCell::new(|| self.blocks(before)), &*self.blocks(after));
+        let old = || &**old;
         let visited = RefCell::default();
         let former =
             |block| Scope { workspace, side: Side::Before, resource: before, block, former: None, visited: &visited };
@@ -129,19 +128,31 @@ impl<'m> Case<'_, '_, 'm, '_> {
         findings
     }
 
-    /// A redacted value that hides a lock-out must not make a plan eligible. The finding says only that there may be one.
-    fn hidden_harm(&self) -> Option<Finding> {
+    /// The blocks of a side that the constraint judges one by one, or else that side.
+    fn blocks<'v>(&self, side: &'v Value<'m>) -> Cow<'v, [Value<'m>]> {
+        match &self.constraint.each {
+            Some(each) => blocks_at(side, &each.names).into(),
+            None => std::slice::from_ref(side).into(),
+        }
+    }
+
+    /// An unknown or redacted value can hide a lock-out, so it must not make a plan eligible. The finding says only that there may be one.
+    fn possible_harm(&self) -> Option<Finding> {
         let Self { workspace, object, constraint, sides: [_, after] } = *self;
-        if !constraint.reason.is_harm() || !object.is_changed() || !after.has_redacted() {
+        // A new object's `id` and computed blocks are unknown, and hide nothing.
+        let is_computed = |value: &Value<'_>| *value == Value::Unknown && !object.exists(Side::Before);
+        let hides = |value: &Value<'_>| value.has_unseen() && !is_computed(value);
+        if !constraint.reason.is_harm()
+            || !object.is_changed()
+            || !constraint.attributes().any(|name| hides(after.get_or_unseen(name)))
+        {
             return None;
         }
         let changed = object.changed_attributes();
         let attribute = constraint.attributes().find(|name| changed.iter().any(|one| one == name))?;
-        constraint.attributes().find(|name| after.get_or_unseen(name).has_redacted())?;
 
-        let blocks = constraint.each.as_ref().map_or_else(|| vec![after.clone()], |each| blocks_at(after, &each.names));
         let visited = RefCell::default();
-        let is_undecided = blocks.iter().any(|block| {
+        let is_undecided = self.blocks(after).iter().any(|block| {
             let scope = Scope { workspace, side: Side::After, resource: after, block, former: None, visited: &visited };
             scope.holds(&constraint.state).is_none()
         });

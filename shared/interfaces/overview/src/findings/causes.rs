@@ -195,7 +195,8 @@ impl<'a> Effects<'a> {
 
     fn record_part(&self, described: &Described<'a>, judged: &Judged<'_>) -> Part<'a> {
         let Described { finding: record, description, object, is_over_budget } = described;
-        let reason = record.to_real_finding().map(|finding| finding.reason);
+        let real = record.to_real_finding();
+        let reason = real.as_ref().map(|finding| finding.reason);
         let mut draft = headlines::from_record(record, judged);
         if let Some(description) = description {
             let Finding { resources, reasons, settings, .. } = draft.finding;
@@ -265,13 +266,8 @@ impl<'a> Effects<'a> {
         let path = attribute.or(record.path.clone());
         let cause = match actions {
             // What will break must not end as a detail of what changes.
-            _ if matches!(record.detail(), Some(Detail::Breaks(_))) => None,
-            _ if reason.is_some_and(|reason| {
-                reason.is_breakage() || matches!(reason, FindingCode::NextPlanFails | FindingCode::ReadDenied)
-            }) =>
-            {
-                None
-            }
+            _ if real.is_some_and(|finding| finding.is_breakage()) => None,
+            _ if matches!(reason, Some(FindingCode::NextPlanFails | FindingCode::ReadDenied)) => None,
             _ if is_part_of_removal => Some((self.owner(subject), None)),
             None => is_described_drift.then_some((subject, None)),
             Some(Actions::Update) => Some((subject, path)),

@@ -71,8 +71,16 @@ impl Draft {
         let mut sentences = sentences.into_iter();
         let (headline, rest) = shortener.shorten(&sentences.next()?);
         let (mut severe, mut others) = (Vec::new(), Vec::from_iter(rest));
-        for sentence in sentences {
-            severe.extend(sentence.is_severe.then(|| shortener.shorten(&sentence).0));
+        // The headline can have taken the words of a claim.
+        for sentence in sentences.filter(|one| !one.words.is_empty()) {
+            if sentence.is_severe {
+                // A mere start would be read twice.
+                severe.push(if sentence.briefs.is_empty() {
+                    sentence.words.clone()
+                } else {
+                    shortener.shorten(&sentence).0
+                });
+            }
             others.push(sentence.words);
         }
 

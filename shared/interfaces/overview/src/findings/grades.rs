@@ -1,6 +1,7 @@
 //! Gives a finding about a predicted or a hidden value the severity of that value.
 
 use plangate_findings::{FindingCode, FindingRecord, Severity, Text, text};
+use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
 use plangate_policy_checks::predictions::Reassessment;
 use plangate_policy_checks::{Sentence, name_target, say};
@@ -10,7 +11,7 @@ use super::draft::Draft;
 use super::model::Judged;
 
 pub(super) fn decided_by_hidden_value() -> Sentence {
-    say!("hidden-value", "plangate checked the redacted value~, which decides this severity")
+    say!("hidden-value", "The redacted value was checked~, and decides this severity")
 }
 
 /// The draft is what the redacted plan says about `record`, and has that as its one subject.
@@ -65,10 +66,16 @@ pub(super) fn apply(
         attribute.map_or_else(|| target.clone(), |name| text!("{name} of {target}", name = Text::name(&name), target));
     let reason = record.to_real_finding().map(|real| real.reason).filter(|_| is_graded);
     // What can be seen is not the cause of this severity, so it becomes a detail.
-    let visible = std::mem::replace(
-        headline,
-        say!("redacted", "A redacted change to {place} {effect}", place, effect = effect(reason)),
-    );
+    let effect = effect(reason);
+    let mut visible =
+        std::mem::replace(headline, say!("redacted", "A redacted change to {place} {effect}", place, effect));
+    // Of a new resource, it still says best what happens.
+    if !finding.is_vague && resource.actions == Actions::Create {
+        for text in visible.texts_mut() {
+            *text = text!("{visible}, and a redacted value {effect}", visible = std::mem::take(text), effect);
+        }
+        (headline.words, headline.briefs) = (std::mem::take(&mut visible.words), std::mem::take(&mut visible.briefs));
+    }
     details.insert(0, visible);
     details.retain(|_| !finding.is_vague);
     details.insert(
@@ -76,7 +83,7 @@ pub(super) fn apply(
         if is_graded {
             decided_by_hidden_value()
         } else {
-            say!("unchecked-value", "plangate cannot check the redacted value")
+            say!("unchecked-value", "The redacted value cannot be checked")
         },
     );
     (finding.severity, finding.is_vague) = (severity, false);

@@ -1,7 +1,7 @@
 //! Shows a record for which the plan has no sentence.
 
 use plangate_base::display::inert;
-use plangate_findings::{Detail, FindingCode, FindingRecord, Headline, Severity, text};
+use plangate_findings::{Detail, FindingCode, FindingRecord, Headline, Severity, Text, text};
 use plangate_policy_checks::{ExceededLimit, Sentence, say};
 
 use super::draft::Draft;
@@ -9,7 +9,7 @@ use super::model::{Finding, Judged};
 use crate::places::attribute_place;
 
 pub(super) fn from_record(record: &FindingRecord, judged: &Judged<'_>) -> Draft {
-    let mut draft = Draft::new(Severity::Medium, say!("unknown-reason", "{code}", code = inert(&record.reason)));
+    let mut draft = Draft::new(Severity::Medium, say!("unknown-reason", "{code}", code = Text::name(&record.reason)));
     let finding = &mut draft.finding;
     finding.reasons.push(inert(&record.reason));
     // A newer release knows more reasons.

@@ -3,9 +3,9 @@
 use std::hash::Hash;
 
 use plangate_base::hashing::{HashMap, distinct};
-use plangate_findings::{Severity, Text, code, text};
+use plangate_findings::{Detail, FindingCode, FindingRecord, Severity, Text, code, text};
 
-use super::model::Finding;
+use super::model::{Finding, Subject};
 use super::shortening::Shortener;
 use super::subjects::fill;
 
@@ -92,6 +92,15 @@ impl Finding {
         Some(merged.with_texts([vec![headline], severe, others].concat()))
     }
 
+    /// The other address of the same object.
+    fn old_address(&self) -> Option<String> {
+        let reason = self.reasons.iter().find(|code| *code == FindingCode::SameObject.code())?;
+        self.subjects.iter().find_map(|subject| {
+            let record = FindingRecord { reason: reason.clone(), address: None, path: subject.path.clone() };
+            if let Detail::SameAs(address) = record.detail()? { Some(address) } else { None }
+        })
+    }
+
     /// Returns a detail in words that say whose it is.
     fn with_own_name(&self, detail: &Text) -> Text {
         let name = match self.objects.as_slice() {
@@ -108,5 +117,30 @@ impl Finding {
     fn with_all_objects(mut findings: Vec<Self>) -> Option<Self> {
         let objects = distinct(findings.iter_mut().flat_map(|finding| std::mem::take(&mut finding.objects)));
         Some(Self { objects, ..Self::union(findings)? })
+    }
+}
+
+/// An object that changes its address is destroyed under the old one. That finding only repeats the one about the new address, so it gets
+/// its words, and with them its row. One with another severity says more, such as that data is lost.
+pub(super) fn fold_old_addresses(findings: &mut [(Finding, String)]) {
+    let mut by_old_address = HashMap::default();
+    for (finding, workspaces) in &*findings {
+        if let Some(old) = finding.old_address() {
+            by_old_address.insert((old, workspaces.clone(), finding.severity), finding.clone());
+        }
+    }
+    if by_old_address.is_empty() {
+        return;
+    }
+
+    for (finding, workspaces) in findings {
+        let [Subject { address, deposed: None, path: None, .. }] = finding.subjects.as_slice() else { continue };
+        let main = by_old_address.get(&(address.clone(), workspaces.clone(), finding.severity));
+        if let Some(main) = main.filter(|_| finding.reasons == [FindingCode::ProtectedDeleted.code()]) {
+            let own_details = finding.to_texts().into_iter().skip(1).map(|text| fill(&text, &finding.objects));
+            let texts = main.to_texts().into_iter().chain(own_details).collect();
+            let Finding { objects, severe_details, .. } = main.clone();
+            *finding = Finding { objects, severe_details, ..finding.clone() }.with_texts(texts);
+        }
     }
 }

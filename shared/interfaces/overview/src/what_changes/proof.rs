@@ -56,7 +56,8 @@ fn names_existing(changes: &Changes<'_>) -> bool {
     changes.all.iter().any(|Changed { planned, entry, .. }| {
         let is_existing = |text: &str| match directory.identified_by(text) {
             Some(other) => !other.is_created,
-            None => is_generated(text) || (names.contains(text) && entry.name.as_deref() != Some(text)),
+            None if entry.name.as_deref() == Some(text) => false,
+            None => is_generated(text) || names.contains(text),
         };
         planned.attributes.iter().filter(|one| !LABELS.contains(&one.name())).any(|one| match &one.after {
             Some(Shown::Known(value)) => value.texts().any(is_existing),
@@ -72,6 +73,11 @@ fn names_existing(changes: &Changes<'_>) -> bool {
 fn is_generated(text: &str) -> bool {
     if let Some(rest) = text.strip_prefix("arn:") {
         return rest.split(':').nth(3) != Some("aws");
+    }
+    // The ways to name a KMS key without its ARN.
+    let is_key = text.split('-').map(str::len).eq([8, 4, 4, 4, 12]) || text.starts_with("mrk-");
+    if is_key || (text.starts_with("alias/") && !text.starts_with("alias/aws/")) {
+        return true;
     }
     text.rsplit_once('-').is_some_and(|(kind, serial)| {
         kind != "ami" && matches!(serial.len(), 8 | 17) && serial.bytes().all(|byte| byte.is_ascii_hexdigit())

@@ -248,6 +248,6 @@ fn drift_is_reverted_only_if_the_former_value_returns() {
             .description
             .text
             .words;
-        assert!(headline.starts_with(&format!("This apply {verb} an outside change")), "{headline}");
+        assert!(headline.to_string().starts_with(&format!("This apply {verb} an outside change")), "{headline}");
     }
 }

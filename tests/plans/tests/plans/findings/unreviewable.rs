@@ -29,7 +29,7 @@ fn unknown_definitions_cannot_be_reviewed_but_unknown_identifiers_can() {
             let change = entry(&format!("{resource_type}.x"), action, before, parsed(values));
             let warning = overview(&of_run([change], &json!({}))).unreviewable_warning();
             assert_eq!(
-                warning.map(|one| one.headline.split(", because").next().unwrap().to_owned()),
+                warning.map(|one| one.headline.to_string().split(", because").next().unwrap().to_owned()),
                 expected,
                 "{resource_type} {values}"
             );

@@ -129,7 +129,10 @@ impl Holder {
             lost.extend(new.iter().filter(|rule| !rule.allows).filter_map(|rule| list.denial(rule, budget)));
 
             let is_named = |rule: &Rule| !matches!(rule.peer, Peer::Unseen { .. });
-            let is_repeated = !self.id.is_empty() && new.iter().all(|rule| is_named(rule) && had.covers(rule, budget));
+            // A rule with an unlisted kind of peer is read as none.
+            let is_repeated = !self.id.is_empty()
+                && !new.is_empty()
+                && new.iter().all(|rule| is_named(rule) && had.covers(rule, budget));
             let mut gained = new.iter().filter(|rule| !moves.is_empty() && !old.contains(rule));
             let moved = gained.next().filter(|_| gained.next().is_none()).and_then(|rule| moves.get(rule)).cloned();
             Comparison { moved, ..Comparison::new(*place, lost, old.iter().all(|rule| rule.allows), is_repeated) }

@@ -144,5 +144,13 @@ fn listed_ranges(name: &str, value: &Value<'_>) -> Vec<AddressRange> {
     if has_part(name, &ADDRESS_LISTS) {
         return value.texts().filter_map(AddressRange::parse).collect();
     }
-    value.as_list().iter().flat_map(Value::fields).flat_map(|(name, field)| listed_ranges(name, field)).collect()
+
+    let mut ranges = Vec::new();
+    for block in value.as_list() {
+        if block.get("default_action").text().is_some_and(|action| action.eq_ignore_ascii_case("allow")) {
+            ranges.extend(["0.0.0.0/0", "::/0"].into_iter().filter_map(AddressRange::parse));
+        }
+        ranges.extend(block.fields().iter().flat_map(|(name, field)| listed_ranges(name, field)));
+    }
+    ranges
 }

@@ -65,6 +65,27 @@ fn a_constraint_is_broken_by_its_bad_values_if_they_are_new_and_visible() {
 }
 
 #[test]
+fn an_unknown_value_that_may_drop_all_logs_is_held() {
+    let is_held = |query: Option<&str>, sample_rate: f64| {
+        let filter = json!({ "name": "a", "is_enabled": true, "filter": [{ "query": "service:a", "sample_rate": sample_rate }] });
+        let before = json!({ "name": "main", "exclusion_filter": [filter] });
+        let mut row = update("datadog_logs_index.it", before.clone(), before);
+        let filter = &mut row["change"]["after"]["exclusion_filter"][0]["filter"][0];
+        match query {
+            Some(query) => filter["query"] = query.into(),
+            None => {
+                filter.as_object_mut().unwrap().remove("query");
+                row["change"]["after_unknown"] = json!({ "exclusion_filter": [{ "filter": [{ "query": true }] }] });
+            }
+        }
+        let (outcome, _) = judge_by(&plan(&[row]), json!({}));
+        outcome.findings().iter().any(|one| one.reason.code() == "monitoring-reduced")
+    };
+    assert!(is_held(None, 1.0) && is_held(Some("status:*"), 1.0));
+    assert!(!is_held(None, 0.5) && !is_held(Some("service:b"), 1.0));
+}
+
+#[test]
 fn a_need_is_a_finding_if_it_is_new_or_was_met() {
     let (mut wording, mut wrong) = (String::new(), Vec::new());
     for line in lines(include_str!("needs.txt")) {
