@@ -86,8 +86,8 @@ Plan: 1 to add, 0 to change, 0 to destroy.
 
   HIGH           A redacted change to `input` of resource `terraform_data.greeting` may widen access
                  terraform_data.greeting (input)
-                 plangate cannot check the redacted value.
-  unknown        an access setting cannot be reviewed, because it is unknown until apply or redacted: terraform_data.greeting (input)
+                 The redacted value cannot be checked.
+  unknown        an access setting (`input`) cannot be reviewed, because it is unknown until apply or redacted: terraform_data.greeting (input)
 
 To decide (usually not the proposer):
   plangate approve {run} --projection {digest}

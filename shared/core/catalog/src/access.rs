@@ -180,6 +180,7 @@ pub struct Sentence {
     pub may_be: Option<PossibleGrade>,
     /// `{a,b}` has the values of the first path that is set and visible. Without one the sentence does not fit, or only
     /// its part in `[ ]` is left out. `<the bucket>` becomes the name of the resource, or of the bucket that it belongs to.
+    /// `uses|use` gives a word its plural.
     pub text: String,
     /// Sentences with the same claim and values say the same, so their findings count as one. Without it, only one sentence's findings do.
     pub claim: Option<String>,

@@ -16,7 +16,8 @@ pub struct HarmRule {
     pub types: Vec<Pattern>,
     /// The code of the finding. Only `ignored` and `searched` have none.
     pub reason: Option<FindingCode>,
-    /// What people call the thing that is lost, or a whole sentence with `{}` for the object.
+    /// What people call the thing that is lost, or a whole sentence with `{}` for the object. That is a template of
+    /// `plangate_findings::Text`, so it can have plurals (`loses|lose`), and a `~` where a headline may end.
     #[serde(default)]
     pub subject: String,
     /// By default it is high, and medium for `monitoring-reduced` and for access that is widened.

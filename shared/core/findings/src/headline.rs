@@ -94,9 +94,13 @@ fn from_detail(finding: &Finding, general: Headline) -> Option<Headline> {
             ..general.saying(text!("This may overwrite an existing object~, because a name is unknown or redacted"))
         },
         (_, Detail::WritesMetricOf(alarm)) => general.saying(text!(
-            "This filter may write to the metric of {alarm}~, and so keep that alarm from firing",
+            "This filter may write to the metric of {alarm}~, and so change when that fires",
             alarm = Text::name(alarm)
         )),
+        (_, Detail::Moved | Detail::MovedFrom(_)) => {
+            Headline { text: "A resource moves to another address".into(), ..general }
+        }
+        (_, Detail::Imported) => Headline { text: "A resource will be imported".into(), ..general },
         (_, Detail::UsedBy(users)) => general.saying(text!("It|Each is still used by {users}", users = inert(users))),
         (_, Detail::UsedElsewhere(count)) => general.saying(format!("{} it", other_workspaces_use(*count))),
         (_, Detail::UnknownStateOrigin) => {

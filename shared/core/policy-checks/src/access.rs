@@ -51,7 +51,7 @@ use crate::resolved_policies::ResolvedPolicies;
 use crate::sentence::say;
 use crate::sides::Change;
 
-pub use iam::sort_actions;
+pub use iam::action_rank;
 pub(super) use iam::{AllowedActions, Caller, IamPolicy, Request, Ruling};
 pub(super) use origins::{Origins, PLACEMENT};
 pub(super) use redacted_policies::describe_visible_part;

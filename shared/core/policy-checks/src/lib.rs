@@ -74,7 +74,7 @@ use crate::selection::Found;
 use crate::workspace::Workspace;
 
 pub use access::tags::DESCRIBING_TAGS;
-pub use access::{Budgeted, is_about_access, over_budget, sort_actions};
+pub use access::{Budgeted, action_rank, is_about_access, over_budget};
 pub use approvals::{add_required_approvals, are_recorded};
 pub use change_limits::{ExceededLimit, kept_replacements};
 pub use custom_rules::{Denial, NoRuleEngine, RuleEngine, RuleResult};

@@ -100,6 +100,7 @@ pub(crate) fn alerts<'f>(
     let (details, has_all_details) =
         fitting_rows(&folded.iter().collect::<Vec<_>>(), room.saturating_sub(length(&rows)));
     let minor: u64 = facts.iter().filter(|fact| folds_minor && is_minor(fact)).map(|fact| fact.finding_count).sum();
-    let title = if minor > 0 { format!("{}, and details", count(minor, "more finding")) } else { "Details".to_owned() };
+    let noun = if open.iter().any(Fact::is_finding) { "more finding" } else { "finding" };
+    let title = if minor > 0 { format!("{}, and details", count(minor, noun)) } else { "Details".to_owned() };
     FirstScreen { rows, details: fold(&title, false, &details), is_whole: missing == 0 && has_all_details }
 }

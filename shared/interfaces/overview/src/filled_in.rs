@@ -34,6 +34,13 @@ pub(crate) fn without_defaults<'r, 'd>(resource: &'r ResourceChange<'_, Value<'d
     attributes
 }
 
+/// Whether a task definition changes, but its containers only by what ECS fills in.
+pub(crate) fn differs_only_in_defaults(resource: &ResourceChange<'_, Value<'_>>) -> bool {
+    let Cow::Owned(attributes) = without_defaults(resource) else { return false };
+    let (containers, others): (Vec<_>, Vec<_>) = attributes.iter().partition(|one| one.name() == CONTAINERS);
+    containers.iter().all(|one| one.keeps_value()) && others.iter().any(|one| !one.keeps_value())
+}
+
 /// Rewrites both JSON texts, which also gives them one spelling.
 fn level(before: &mut Value<'_>, after: &mut Value<'_>, is_awsvpc: bool) {
     let documents = [&*before, &*after].map(|side| Value::of_document(side.text()?));

@@ -11,6 +11,7 @@ use plangate_policy_checks::index::{POLICY_DOCUMENT, WorkspaceIndex};
 use plangate_redacted_plan::RedactedPlanView;
 use serde::{Deserialize, Serialize};
 
+use crate::filled_in::{CONTAINERS, differs_only_in_defaults};
 use crate::findings::{Explanation, Judged, names_users};
 
 /// What plangate can say about one change. The worst sorts first.
@@ -66,6 +67,12 @@ impl PlanVerdicts {
 
         // Its effect is that of the policies which are made of it.
         all.retain(|change| !is_policy_document(&change.address) || records_at.decide(change).is_some());
+        let only_defaults: HashSet<&str> =
+            plan.resources.iter().filter(|one| differs_only_in_defaults(one)).map(|one| &*one.address).collect();
+        all.retain(|change| {
+            let is_about_containers = matches!(change.subject, Subject::Attribute(path) if top(path) == CONTAINERS);
+            !(is_about_containers && only_defaults.contains(&*change.address)) || records_at.decide(change).is_some()
+        });
         all.sort_by_key(|change| !matches!(change.subject, Subject::Attribute(_)));
         let mut changes = Vec::from_iter(all.iter().map(|change| {
             let path = if let Subject::Attribute(path) = change.subject { Some(path.to_owned()) } else { None };

@@ -18,6 +18,7 @@ mod statements;
 mod traffic;
 mod updates;
 mod values;
+mod words;
 
 use std::collections::BTreeSet;
 
@@ -110,8 +111,14 @@ impl WhatChanges {
         append(&mut additions, is_only_new.then(|| "Nothing existing changes.".to_owned()));
 
         let mut parts = [endings, updates, additions];
+        let lines = parts.iter().flatten().count();
         if let Some(last) = parts.iter_mut().rfind(|lines| !lines.is_empty()) {
-            append(last, omitted::to_sentence(planned));
+            // After one line of several, it would seem to be about that object.
+            if (2..=MAX_LINES).contains(&lines) {
+                last.extend(omitted::to_sentence(planned));
+            } else {
+                append(last, omitted::to_sentence(planned));
+            }
         }
         if planned.plan.options.is_partial()
             && let Some(first) = parts.iter_mut().flatten().next()

@@ -112,7 +112,8 @@ summaries:
   - {types: [aws_s3_bucket_lifecycle_configuration], noun: lifecycle configuration, part_of: {bucket: aws_s3_bucket}, described_by: [rule.id]}
   - {types: [aws_s3_bucket_logging], noun: logging setting, part_of: {bucket: aws_s3_bucket}}
   - {types: [aws_s3_bucket_ownership_controls], noun: ownership setting, part_of: {bucket: aws_s3_bucket}}
-  - {types: [aws_s3_object, aws_s3_bucket_object], noun: object, part_of: {bucket: aws_s3_bucket}, is_counted: true}
+  - {types: [aws_s3_object, aws_s3_bucket_object], noun: object, part_of: {bucket: aws_s3_bucket}, is_counted: true,
+     edits: {etag: new content, source_hash: new content}}
   - {types: [aws_s3_bucket_*], part_of: {bucket: aws_s3_bucket}}
   - {types: [aws_sqs_queue_*], part_of: {queue_url: aws_sqs_queue}}
   - {types: [aws_sns_topic_policy, aws_sns_topic_data_protection_policy], noun: policy, part_of: {arn: aws_sns_topic}}
@@ -131,7 +132,9 @@ summaries:
              aws_lambda_function_event_invoke_config, aws_lambda_provisioned_concurrency_config], part_of: {function_name: aws_lambda_function}}
   - {types: [aws_ecr_repository_policy, aws_ecr_lifecycle_policy], part_of: {repository: aws_ecr_repository}}
   - {types: [aws_cloudwatch_event_target], noun: target, part_of: {rule: aws_cloudwatch_event_rule}, described_by: [arn]}
-  - {types: [aws_cloudwatch_log_metric_filter], part_of: {log_group_name: aws_cloudwatch_log_group}}
+  - {types: [aws_cloudwatch_log_metric_filter], part_of: {log_group_name: aws_cloudwatch_log_group}, described_by: [name]}
+  - {types: [aws_backup_plan], noun: backup plan, described_by: [rule.schedule, rule.copy_action.destination_vault_arn]}
+  - {types: [aws_backup_selection], noun: backup selection, described_by: [resources]}
   - {types: [aws_cloudwatch_log_subscription_filter], part_of: {log_group_name: aws_cloudwatch_log_group}, described_by: [destination_arn]}
 
 access_sentences:

@@ -24,6 +24,6 @@ pub(super) use name_set::Unclear;
 pub(crate) use policy::IamPolicy;
 pub(super) use reductions::reductions;
 pub(crate) use requests::{Caller, Request, Ruling};
+pub use sentences::action_rank;
 pub(super) use sentences::lost_policy;
-pub use sentences::sort_actions;
 pub(super) use severity::UNKNOWN_ACCOUNT;

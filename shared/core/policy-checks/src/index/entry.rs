@@ -8,13 +8,14 @@ use plangate_secrets::free_text::has_omission;
 
 use crate::subject::Resource;
 
-const NAME_ATTRIBUTES: [&str; 11] = [
+const NAME_ATTRIBUTES: [&str; 12] = [
     "name",
     "identifier",
     "cluster_identifier",
     "replication_group_id",
     "node_group_name",
     "alarm_name",
+    "dashboard_name",
     "family",
     "function_name",
     "repository_name",
@@ -150,7 +151,9 @@ pub(super) fn is_indexed(kind: &str, rule: &SummaryRule, attribute: &str) -> boo
 /// Only a bucket's object has its name in `key`. Elsewhere that can be a credential.
 pub(crate) fn name_attributes(kind: &str) -> impl Iterator<Item = &'static str> {
     let is_object = kind.starts_with("aws_s3_") && kind.contains("_object");
-    NAME_ATTRIBUTES.into_iter().filter(move |name| *name != "key" || is_object)
+    // A function has many permissions.
+    let is_permission = kind == "aws_lambda_permission";
+    NAME_ATTRIBUTES.into_iter().filter(move |name| (*name != "key" || is_object) && !is_permission)
 }
 
 pub(crate) fn visible_text<'v>(side: &'v Shown<Value<'_>>) -> Option<&'v str> {

@@ -120,7 +120,11 @@ fn join(parts: Vec<Part<'_>>) -> Option<Draft> {
     let (object, detail) = (object.clone(), detail.clone());
     let (mut findings, mut sentences, mut remedies) = (Vec::new(), Vec::new(), Vec::new());
     let is_loss = parts.first()?.draft.finding.reasons == [FindingCode::AccessLost.code()];
-    for Part { draft, is_implied, .. } in parts {
+    for Part { mut draft, is_implied, .. } in parts {
+        // With its former address, the resource would be counted twice.
+        if !findings.is_empty() && draft.finding.reasons == [FindingCode::MovedOrImported.code()] {
+            draft.finding.resources.clear();
+        }
         if findings.is_empty() || !is_implied {
             // That the rule or the policy will be destroyed only repeats who loses access.
             let is_repeated = is_loss && says_little(&draft) && draft.finding.severity == Severity::High;

@@ -30,6 +30,7 @@ impl Judgement {
                 let start = quoted.trim_end_matches('…');
                 !names.contains(quoted) && texts.iter().any(|text| text.contains(start) || quoted.contains(text))
             };
+            finding.texts.clear();
             for sentence in [&mut finding.headline].into_iter().chain(&mut finding.details).chain(&mut finding.remedy) {
                 *sentence = without_quotes(sentence, is_omitted);
             }

@@ -2,16 +2,17 @@
 
 use std::collections::BTreeSet;
 
-use plangate_base::display::truncate;
+use plangate_base::display::{list_some, truncate};
 use plangate_base::hashing::HashSet;
 use plangate_findings::code;
 use plangate_plan::value::Value;
+use plangate_policy_checks::action_rank;
 use plangate_policy_checks::index::Directory;
 use plangate_secrets::free_text::is_public_in_policy;
 
-use super::edit::{Edit, Edits, Priority};
-use super::statements;
+use super::edit::{Edit, Edits, MAX_ITEMS, Priority};
 use super::values::{document, elements, short, visible};
+use super::{statements, words};
 use crate::compare::{name, pairs};
 
 const MAX_SETTINGS: usize = 3;
@@ -112,7 +113,15 @@ impl Finder<'_> {
         if let Some((old, new)) = choice(before).zip(choice(after)).filter(|(old, new)| old != new) {
             return self.add(Edit::Value { label: place.label(), old: Some(code(old)), new: code(new) });
         }
-        let keys: BTreeSet<&str> = before.fields().iter().chain(after.fields()).map(|(key, _)| key.as_ref()).collect();
+        let mut keys: BTreeSet<&str> =
+            before.fields().iter().chain(after.fields()).map(|(key, _)| key.as_ref()).collect();
+        // These only label a policy and a statement.
+        keys.retain(|key| {
+            !matches!(
+                (*key, after.field("Statement"), after.field("Effect")),
+                ("Version", Some(_), _) | ("Sid", _, Some(_))
+            )
+        });
         keys.into_iter()
             .for_each(|key| self.compare(place.below(key, [before, after]), before.get(key), after.get(key)));
     }
@@ -133,15 +142,30 @@ impl Finder<'_> {
         }
 
         let (kept, known): (HashSet<_>, HashSet<_>) = pairs.iter().map(|pair| (pair.from, pair.to)).unzip();
-        for (side, paired, is_added) in [(old, kept, false), (new, known, true)] {
-            for (_, element) in side.iter().enumerate().filter(|(position, _)| !paired.contains(position)) {
-                self.add_element(place, element, is_added, old.len() + new.len() == 1);
+        let [removed, added] = [unpaired(place, old, &kept), unpaired(place, new, &known)];
+        if let Some(edit) = self.replacement(place, &removed, &added) {
+            self.add(edit);
+        } else {
+            for (elements, is_added) in [(removed, false), (added, true)] {
+                elements.into_iter().for_each(|one| self.add_element(place, one, is_added, old.len() + new.len() == 1));
             }
         }
         swapped.into_iter().for_each(|edit| self.add(edit));
-        if self.edits.len() == count && pairs.iter().any(|pair| pair.moved) {
+        let is_ordered = !matches!(place.keys[1], Some("Action" | "Resource"));
+        if is_ordered && self.edits.len() == count && pairs.iter().any(|pair| pair.moved) {
             self.edits.push((Priority::Minor, Edit::Other(format!("reorders {}", place.label()))));
         }
+    }
+
+    /// Values that take the place of others are one edit. A line with room for only the removal would say the opposite.
+    fn replacement(&self, place: Place<'_>, removed: &[&Value<'_>], added: &[&Value<'_>]) -> Option<Edit> {
+        if removed.is_empty() || added.is_empty() || place.keys[1] == Some("Action") {
+            return None;
+        }
+        let [old, new] =
+            [removed, added].map(|all| all.iter().map(|one| self.value(place, one)).collect::<Option<Vec<_>>>());
+        let [old, new] = [old?, new?].map(|all| list_some(all, MAX_ITEMS));
+        Some(Edit::Other(format!("replaces {old} with {new} in {}", place.label())))
     }
 
     fn add_element(&mut self, place: Place<'_>, element: &Value<'_>, is_added: bool, is_only: bool) {
@@ -205,7 +229,11 @@ impl Finder<'_> {
             (old, Some(new)) if old.as_ref() != Some(&new) => Edit::Value { label, old, new },
             _ if after.is_empty() => Edit::Item { start: "removes".to_owned(), item: label, end: String::new() },
             _ if before.is_empty() => Edit::Item { start: "sets".to_owned(), item: label, end: String::new() },
-            _ => Edit::Other(format!("{label} changes")),
+            _ => {
+                let texts = before.text().zip(after.text()).filter(|_| !place.is_condition);
+                let words = texts.and_then(|(old, new)| words::difference(place.keys[1]?, old, new));
+                Edit::Other(format!("{label} {}", words.as_deref().unwrap_or("changes")))
+            }
         };
         self.edits.push((priority, edit));
     }
@@ -217,6 +245,16 @@ impl Finder<'_> {
         }
         short(value, self.directory)
     }
+}
+
+/// The elements without a partner. Of actions, those that matter most come first.
+fn unpaired<'v>(place: Place<'_>, side: &'v [Value<'v>], paired: &HashSet<usize>) -> Vec<&'v Value<'v>> {
+    let all = side.iter().enumerate().filter(|(position, _)| !paired.contains(position));
+    let mut all: Vec<_> = all.map(|(_, element)| element).collect();
+    if place.keys[1] == Some("Action") {
+        all.sort_by_key(|action| action_rank(action.text().unwrap_or_default()));
+    }
+    all
 }
 
 pub(super) fn unknown(label: String) -> Edit {

@@ -6,7 +6,7 @@ use plangate_plan::network::Traffic;
 use crate::group::split;
 use crate::nouns::counted;
 
-const MAX_ITEMS: usize = 2;
+pub(super) const MAX_ITEMS: usize = 2;
 
 /// What is said first.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -100,7 +100,8 @@ pub(super) fn in_words(edits: &Edits, max: usize) -> String {
     });
 
     let mut phrases: Vec<String> = kinds.iter().take(max).filter_map(|same| phrase(same)).collect();
-    phrases.extend((kinds.len() > max).then(|| count((kinds.len() - max) as u64, "more change")));
+    let omitted: usize = kinds.iter().skip(max).map(Vec::len).sum();
+    phrases.extend((omitted > 0).then(|| count(omitted as u64, "more change")));
     phrases.join("; ")
 }
 

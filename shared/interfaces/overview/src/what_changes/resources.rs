@@ -140,8 +140,10 @@ pub(super) fn common_cause(all: &[Changed<'_>]) -> Option<String> {
 pub(super) fn description(changed: Changed<'_>, changes: &Changes<'_>) -> Option<String> {
     let directory = changes.directory;
     if changed.verb == Verb::Replace {
+        // The cause comes first, and can be the least of what changes.
         let mut causes = edits(changed, changes);
-        causes.retain(|(priority, _)| *priority == Priority::Main);
+        let has_cause = causes.iter().any(|(priority, _)| *priority == Priority::Main);
+        causes.retain(|(priority, _)| has_cause && *priority != Priority::Minor);
         return Some(in_words(&causes, MAX_CAUSES)).filter(|text| !text.is_empty());
     }
     if changed.entry.is_part()

@@ -3,8 +3,8 @@
 use plangate_base::display::and_more;
 use plangate_findings::code;
 use plangate_plan::value::Value;
+use plangate_policy_checks::action_rank;
 use plangate_policy_checks::index::Directory;
-use plangate_policy_checks::sort_actions;
 
 use super::edit::Edit;
 use super::values::{elements, short, visible};
@@ -27,14 +27,18 @@ pub(super) fn edits<'v>(
     };
 
     let mut actions: Vec<&str> = actions.into_iter().map(visible).collect::<Option<_>>()?;
-    sort_actions(&mut actions);
+    actions.sort_by_key(|action| action_rank(action));
     let end = scope(statement, directory);
     Some(
         actions
             .into_iter()
-            .map(|action| Edit::Item { start: start.clone(), item: code(action), end: end.clone() })
+            .map(|action| Edit::Item { start: start.clone(), item: in_words(action), end: end.clone() })
             .collect(),
     )
+}
+
+fn in_words(action: &str) -> String {
+    if action == "*" { "every action".to_owned() } else { code(action) }
 }
 
 /// The same for all statements in the text of a policy.
@@ -50,6 +54,9 @@ fn scope(statement: &Value<'_>, directory: &Directory) -> String {
     let some = |word, all: &Value<'_>| {
         let all = all.leaves();
         let widest = all.iter().min_by_key(|one| one.text() != Some("*"))?;
+        if word == "for" && widest.text() == Some("*") {
+            return Some(" for anyone".to_owned());
+        }
         Some(format!(" {word} {}", and_more(&short(widest, directory)?, all.len() - 1)))
     };
     let (callers, resources) = (statement.field("Principal"), statement.get("Resource"));

@@ -219,7 +219,7 @@ fn every_reason_is_shown_and_an_unknown_one_is_medium() {
     let findings = explain(&records, &Judged::default());
 
     assert_eq!(findings.len(), records.len());
-    assert_eq!(findings.iter().find(|finding| finding.headline == "new\\u{1b}").unwrap().severity, Severity::Medium);
+    assert_eq!(findings.iter().find(|finding| finding.headline == "`new\\u{1b}`").unwrap().severity, Severity::Medium);
 }
 
 #[test]
@@ -246,8 +246,7 @@ fn drift_is_reverted_only_if_the_former_value_returns() {
             .found
             .remove(0)
             .description
-            .text
-            .words;
+            .text;
         assert!(headline.to_string().starts_with(&format!("This apply {verb} an outside change")), "{headline}");
     }
 }

@@ -12,7 +12,7 @@ use crate::access::iam::policy::{IamPolicy, Statement};
 use crate::access::iam::principal::Principal;
 use crate::access::iam::sentences::{actions, resources};
 use crate::description::{Description, OBJECT, codes};
-use crate::sentence::say;
+use crate::sentence::{Sentence, say};
 
 /// Describes what `old` allows and `remaining` does not.
 pub(in crate::access) fn reductions(
@@ -63,16 +63,23 @@ fn describe(lost: &Statement, allowed: &[&Statement], context: &LossContext<'_>)
             actions
         )),
         Some(first) => {
+            let had_keys = keys.iter().all(|key| lost.conditions.iter().any(|old| old.key == *key));
+            let condition = if had_keys { "a changed condition" } else { "a new condition" };
             let keys = codes(&keys);
-            say!(
-                "new-condition",
-                "{who} has|have {actions}{place} only under a new condition on {keys}",
+            let words = text!(
+                "{who} has|have {actions}{place} only under {condition} on {keys}",
                 who,
                 actions,
                 place,
+                condition,
                 keys
-            )
-            .or_briefly(text!("{who} gets|get a new condition on {key}", who, key = Text::name(first)))
+            );
+            Sentence::new("new-condition", &[&who, &actions, &place, &keys], words).or_briefly(text!(
+                "{who} gets|get {condition} on {key}",
+                who,
+                condition,
+                key = Text::name(first)
+            ))
         }
     })
 }

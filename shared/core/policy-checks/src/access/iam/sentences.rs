@@ -59,8 +59,15 @@ pub(super) fn grant_sentence(grant: &Statement, former: &[&Statement], holder: &
             limit
         ))
     } else if all_start_with(&["s3:Get", "s3:List"]) {
-        say!("reads", "{who} can|can read {OBJECT}~ ({actions}{resources})", who, OBJECT, actions, resources)
-            .or_briefly(text!("{main_caller} can read {OBJECT}{limit}", main_caller, OBJECT, limit))
+        let reads_objects = grant.action_names.iter().any(|name| !is_about_bucket(name));
+        let what = if reads_objects { OBJECT.into() } else { text!("the settings of {OBJECT}", OBJECT) };
+        let words = text!("{who} can read {what}~ ({actions}{resources})", who, what, actions, resources);
+        Sentence::new("reads", &[&who, &OBJECT, &actions, &resources], words).or_briefly(text!(
+            "{main_caller} can read {what}{limit}",
+            main_caller,
+            what,
+            limit
+        ))
     } else if resources.is_empty() || resources.parts().last() == Some(&ALL_RESOURCES) {
         // In a resource policy, `*` is the resource that has the policy.
         say!("calls", "{who} can|can call {actions} on {OBJECT}", who, actions, OBJECT)
@@ -85,6 +92,11 @@ pub(super) fn grant_sentence(grant: &Statement, former: &[&Statement], holder: &
     };
     sentence.append(&say!("if", "{kept}{gone}", kept = conditions(grant), gone));
     sentence
+}
+
+/// Whether an action reads only a setting, such as `s3:GetBucketAcl`.
+fn is_about_bucket(action: &str) -> bool {
+    action.starts_with("s3:GetBucket") || (action.ends_with("Configuration") && !action.contains('*'))
 }
 
 pub(super) fn lifted_denial_sentence(denial: &Statement) -> Sentence {
@@ -146,12 +158,9 @@ pub(in crate::access) fn lost_policy(holder: &Text, arn: &str) -> Sentence {
 }
 
 /// Sorts the actions that matter most to the front, so that a cut list keeps them.
-pub fn sort_actions(names: &mut [impl AsRef<str>]) {
+pub fn action_rank(name: &str) -> impl Ord + use<> {
     const READING_VERBS: [&str; 5] = [":BatchCheck", ":BatchGet", ":Describe", ":Get", ":List"];
-    names.sort_by_key(|name| {
-        let name = name.as_ref();
-        (READING_VERBS.iter().any(|verb| name.contains(verb)), !name.contains('*'), !name.starts_with("iam:"))
-    });
+    (READING_VERBS.iter().any(|verb| name.contains(verb)), !name.contains('*'), !name.starts_with("iam:"))
 }
 
 pub(super) fn actions(statement: &Statement) -> Text {
@@ -161,7 +170,7 @@ pub(super) fn actions(statement: &Statement) -> Text {
 fn some_actions(statement: &Statement, max: usize) -> Text {
     let mut names = Vec::from_iter(&statement.action_names);
     if names.len() > max {
-        sort_actions(&mut names);
+        names.sort_by_key(|name| action_rank(name));
     }
     if max == MAX_BRIEF_NAMES {
         // A headline names what makes the finding severe.
