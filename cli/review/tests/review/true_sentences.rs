@@ -307,3 +307,79 @@ fn an_object_that_changes_its_address_is_one_row_and_two_findings() {
     let shown = Project::with_plan(&plan(rows.clone())).review("plan.json").out;
     assert_eq!((headlines(rows).len(), shown.matches("HIGH").count()), (2, 1), "{shown}");
 }
+
+fn policy(statements: &Value) -> Value {
+    json!({ "role": "jobs", "policy": json!({ "Version": "2012-10-17", "Statement": statements }).to_string() })
+}
+
+#[test]
+fn merges_that_were_told_wrongly_are_told_as_they_are() {
+    let allow =
+        |actions: Value, resources: Value| json!({ "Effect": "Allow", "Action": actions, "Resource": resources });
+    let edit = |before: Value, after: Value| {
+        update("aws_iam_role_policy.a", &policy(&json!([before])), &policy(&json!([after])))
+    };
+    let task = |revision: &str| {
+        allow(
+            json!("ecs:RunTask"),
+            json!([format!("arn:aws:ecs:eu-west-1:111122223333:task-definition/sync:{revision}")]),
+        )
+    };
+    let of_version = |version: &str| {
+        let mut statement = allow(json!("s3:GetObjectVersion"), json!("arn:aws:s3:::seeds/dump"));
+        statement["Condition"] = json!({ "StringEquals": { "s3:VersionId": version } });
+        statement
+    };
+    let reads = |action: &str| {
+        let statement =
+            json!({ "Effect": "Allow", "Action": action, "Principal": { "Service": "cloudtrail.amazonaws.com" } });
+        create(
+            "aws_s3_bucket_policy.a",
+            &json!({ "bucket": "audit", "policy": json!({ "Statement": [statement] }).to_string() }),
+        )
+    };
+    let script = |timer: &str| json!({ "name": "host", "user_data": format!("#!/bin/sh\nOnCalendar={timer}\n") });
+    let alarm = json!({ "alarm_name": "odd-traffic", "threshold": 2, "period": 300, "statistic": "Average" });
+    let retuned = replaced(
+        "aws_cloudwatch_metric_alarm.a",
+        &alarm,
+        &json!({ "alarm_name": "sent", "threshold": 9, "period": 60, "statistic": "Sum" }),
+    );
+
+    let cases = [
+        edit(task("7"), task("*")),
+        edit(of_version("one"), of_version("two")),
+        edit(
+            allow(json!(["rds:ListTags"]), json!("*")),
+            allow(json!(["rds:ListTags", "rds:Describe*", "rds:List*", "rds:*Snapshot*"]), json!("*")),
+        ),
+        edit(
+            allow(json!(["s3:GetObject", "s3:PutObject"]), json!("*")),
+            allow(json!(["s3:PutObject", "s3:GetObject"]), json!("*")),
+        ),
+        reads("s3:GetBucketAcl"),
+        reads("s3:GetObject"),
+        update("aws_launch_template.a", &script("daily"), &script("hourly")),
+        with(retuned, "replace_paths", json!([["alarm_name"]])),
+    ];
+    let told = cases.map(|row| [summary(&plan([row.clone()])), headlines(vec![row])].concat().join("\n"));
+    insta::assert_snapshot!(told.join("\n\n"));
+}
+
+#[test]
+fn a_summary_names_no_word_of_a_script_that_may_be_a_key() {
+    let key = "q7Zx9Kp2Lm4Vw8Rt";
+    let document = |words: &str| json!({ "name": "setup", "content": format!("start\n{words}\n") });
+    let lines =
+        summary(&plan([update("aws_ssm_document.a", &document("stop"), &document(&format!("login {key}")))])).concat();
+    assert!(lines.contains("`login`") && !lines.contains(key), "{lines}");
+}
+
+#[test]
+fn a_resource_that_moves_and_is_replaced_is_counted_once() {
+    let mut row =
+        replaced("aws_cloudwatch_metric_alarm.new", &json!({ "alarm_name": "a" }), &json!({ "alarm_name": "b" }));
+    row["previous_address"] = "aws_cloudwatch_metric_alarm.old".into();
+    let shown = Project::with_plan(&plan([row])).review("plan.json").out;
+    assert!(shown.contains("MEDIUM") && !shown.contains("(moved from"), "{shown}");
+}

@@ -27,7 +27,6 @@ pub enum Part {
     /// The objects of the finding: "role `web`", or "2 roles".
     Subject,
     /// One object. It becomes the subject if the finding is about it.
-    #[serde(skip)]
     Object(Box<ObjectName>),
     /// What the resource belongs to, by its noun: "the bucket". People read its name, if the workspace has that.
     Owner(Cow<'static, str>),

@@ -100,6 +100,7 @@ impl Judgement {
                     details,
                     severe_details: stored.severe_details + 1,
                     is_unverified: true,
+                    texts: Vec::new(),
                     ..stored.clone()
                 });
             }

@@ -44,8 +44,8 @@ impl Finding {
 
     /// Findings with equal keys are one row for people, and still count apart.
     pub(super) fn headline_key(&self) -> impl Eq + Hash + use<> {
-        let (headline, noun) = match (self.texts.first(), self.objects.first()) {
-            (Some(text), Some(object)) if text.has_subject() => (text.to_string(), Some(object.noun.clone())),
+        let (headline, noun) = match (self.headline_with_subject(), self.objects.first()) {
+            (Some(text), Some(object)) => (text.to_string(), Some(object.noun.clone())),
             _ => (self.headline.clone(), None),
         };
         let flags = (self.is_recorded(), self.is_vague, self.is_unrated, self.is_unverified);
@@ -63,7 +63,7 @@ impl Finding {
         let mut occurrences = HashMap::<&Text, usize>::default();
         texts.iter().flat_map(|all| all.iter().skip(1)).for_each(|text| *occurrences.entry(text).or_default() += 1);
         let is_common = |detail: &Text| occurrences.get(detail) >= Some(&findings.len());
-        let has_one_noun = findings.iter().all(Self::has_subject);
+        let has_one_noun = findings.iter().all(|one| one.headline_with_subject().is_some());
 
         let (mut severe, mut others) = (Vec::new(), Vec::new());
         for (finding, texts) in findings.iter().zip(&texts) {

@@ -198,21 +198,29 @@ impl Finding {
     /// Returns the headline and the details. A sentence without parts stays as it is written.
     pub(crate) fn to_texts(&self) -> Vec<Text> {
         let sentences = std::iter::once(&self.headline).chain(&self.details);
-        let text = |(position, sentence): (usize, &String)| match self.texts.get(position) {
+        let text = |(position, sentence): (usize, &String)| match self.parts_of(position, sentence) {
             Some(text) => text.clone(),
             None => sentence.clone().into(),
         };
         sentences.enumerate().map(text).collect()
     }
 
-    /// Whether the headline names or counts the objects.
-    pub(super) fn has_subject(&self) -> bool {
-        self.texts.first().is_some_and(Text::has_subject)
+    /// Parts count only while they give their sentence, which may have been cut or moved, or come from another process.
+    fn parts_of(&self, position: usize, sentence: &str) -> Option<&Text> {
+        self.texts.get(position).filter(|text| render(text, &self.objects) == sentence)
+    }
+
+    /// Returns the parts of the headline, if it names or counts the objects.
+    pub(super) fn headline_with_subject(&self) -> Option<&Text> {
+        self.texts.first().filter(|text| text.has_subject())?;
+        self.parts_of(0, &self.headline)
     }
 
     /// A drift check applies nothing, so its findings speak of the next apply.
     pub(crate) fn defer_to_next_apply(&mut self) {
-        if let Some(headline) = self.texts.first_mut() {
+        if self.parts_of(0, &self.headline).is_some()
+            && let Some(headline) = self.texts.first_mut()
+        {
             headline.substitute(&Part::ThisApply, &"the next apply".into());
             self.headline = render(headline, &self.objects);
         }
@@ -354,7 +362,7 @@ impl Finding {
     fn names_of_objects(&self) -> Option<String> {
         let [first, _, ..] = self.objects.as_slice() else { return None };
         let names = list_some(self.objects.iter().map(|object| &object.name), MAX_NAMED_OBJECTS);
-        self.has_subject().then(|| format!("{}: {names}", capital(&plural(&first.noun))))
+        self.headline_with_subject().map(|_| format!("{}: {names}", capital(&plural(&first.noun))))
     }
 
     /// Returns `id 3f9a…`, with the plans if there are several.

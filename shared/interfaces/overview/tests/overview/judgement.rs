@@ -66,6 +66,33 @@ fn the_summary_that_release_0_8_has_stored_keeps_its_sentences() {
 }
 
 #[test]
+fn stored_sentences_stay_as_they_are_without_their_parts_or_with_other_ones() {
+    let destroyed =
+        |name: &str| resource(&format!("aws_sqs_queue.{name}"), &["delete"], json!({ "name": name }), Value::Null);
+    let planned = planned(&[destroyed("a")]);
+    let whole = stored(&planned, planned.run.findings());
+    let rows = |texts: Value| {
+        let mut json = whole.clone();
+        let mut other = json["effects"][0].clone();
+        other["headline"] = "Queue `b` is emptied".into();
+        json["effects"].as_array_mut().unwrap().push(other);
+        json["effects"].as_array_mut().unwrap().iter_mut().for_each(|one| one["texts"] = texts.clone());
+        json["warnings"] = json!({ "unknown_settings": "a setting is unknown: a.b" });
+
+        let judgement = Judgement::read_untrusted(&json).unwrap();
+        let context = RunContext { judgement: judgement.as_deref(), ..RunContext::default() };
+        Vec::from_iter(RunSummary::new(&planned.run, None, context).facts.into_iter().map(|fact| fact.text))
+    };
+
+    let expected =
+        [whole["effects"][0]["headline"].as_str().unwrap(), "Queue `b` is emptied", "a setting is unknown: a.b"];
+    for texts in [json!([]), json!([["subject", { "words": " is harmless" }]])] {
+        let rows = rows(texts);
+        assert!(expected.iter().all(|text| rows.iter().any(|row| row == text)), "{rows:#?}");
+    }
+}
+
+#[test]
 fn each_resource_counts_once_and_a_late_finding_is_added() {
     let mut leftover = resource("acme_disk.a", &["delete"], json!({ "size": 1 }), Value::Null);
     leftover["deposed"] = json!("0a1b2c3d");
