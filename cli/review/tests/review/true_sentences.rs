@@ -369,9 +369,9 @@ fn merges_that_were_told_wrongly_are_told_as_they_are() {
 #[test]
 fn a_summary_names_no_word_of_a_script_that_may_be_a_key() {
     let key = "q7Zx9Kp2Lm4Vw8Rt";
-    let document = |words: &str| json!({ "name": "setup", "content": format!("start\n{words}\n") });
+    let document = |words: &str| json!({ "name": "setup", "steps": format!("start\n{words}\n") });
     let lines =
-        summary(&plan([update("aws_ssm_document.a", &document("stop"), &document(&format!("login {key}")))])).concat();
+        summary(&plan([update("acme_runbook.a", &document("stop"), &document(&format!("login {key}")))])).concat();
     assert!(lines.contains("`login`") && !lines.contains(key), "{lines}");
 }
 

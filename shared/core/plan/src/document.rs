@@ -378,9 +378,7 @@ impl<'a> PlanDocument<'a> {
     /// The one account of the callers and the existing resources, for commands that know no workspace.
     pub fn account(&self) -> Option<String> {
         let own = self.planned.rows.iter().filter_map(Row::arn);
-        let callers = self.sources.stored.iter().filter(|object| object.kind == CALLER_SOURCE);
-        let mut accounts =
-            own.chain(callers.filter_map(StoredObject::arn)).filter_map(|arn| account_of(&arn).map(str::to_owned));
+        let mut accounts = own.chain(self.callers()).filter_map(|arn| account_of(&arn).map(str::to_owned));
         accounts.next().filter(|first| accounts.all(|other| other == *first))
     }
 

@@ -120,9 +120,10 @@ fn join(parts: Vec<Part<'_>>) -> Option<Draft> {
     let (object, detail) = (object.clone(), detail.clone());
     let (mut findings, mut sentences, mut remedies) = (Vec::new(), Vec::new(), Vec::new());
     let is_loss = parts.first()?.draft.finding.reasons == [FindingCode::AccessLost.code()];
+    let has_several = parts.len() > 1;
     for Part { mut draft, is_implied, .. } in parts {
         // With its former address, the resource would be counted twice.
-        if !findings.is_empty() && draft.finding.reasons == [FindingCode::MovedOrImported.code()] {
+        if has_several && draft.finding.reasons == [FindingCode::MovedOrImported.code()] {
             draft.finding.resources.clear();
         }
         if findings.is_empty() || !is_implied {

@@ -18,6 +18,8 @@ use crate::nouns;
 const MAX_DESCRIBING_EDITS: usize = 4;
 const MAX_DESCRIBING_VALUES: usize = 2;
 const MAX_CAUSES: usize = 2;
+/// What a line has room for after the name.
+const MAX_REPLACEMENT_CHARS: usize = 135;
 
 /// The edits of an update or a replacement, without what only follows another change or is computed anew.
 pub(super) fn edits(changed: Changed<'_>, changes: &Changes<'_>) -> Edits {
@@ -140,11 +142,7 @@ pub(super) fn common_cause(all: &[Changed<'_>]) -> Option<String> {
 pub(super) fn description(changed: Changed<'_>, changes: &Changes<'_>) -> Option<String> {
     let directory = changes.directory;
     if changed.verb == Verb::Replace {
-        // The cause comes first, and can be the least of what changes.
-        let mut causes = edits(changed, changes);
-        let has_cause = causes.iter().any(|(priority, _)| *priority == Priority::Main);
-        causes.retain(|(priority, _)| has_cause && *priority != Priority::Minor);
-        return Some(in_words(&causes, MAX_CAUSES)).filter(|text| !text.is_empty());
+        return replacement(changed, changes);
     }
     if changed.entry.is_part()
         && let Some(policy) = directory.attached_by(changed.entry)
@@ -177,6 +175,23 @@ pub(super) fn description(changed: Changed<'_>, changes: &Changes<'_>) -> Option
         Some(if path.ends_with("port") { format!("port {value}") } else { value })
     });
     values.reduce(|all, next| format!("{all} {next}"))
+}
+
+/// The cause of a replacement, and as far as there is room its other edits. The cause can be the least of them.
+fn replacement(changed: Changed<'_>, changes: &Changes<'_>) -> Option<String> {
+    let mut all = edits(changed, changes);
+    all.retain(|(priority, _)| *priority != Priority::Minor);
+    let causes: Edits = all.iter().filter(|(priority, _)| *priority == Priority::Main).cloned().collect();
+    if causes.is_empty() {
+        return None;
+    }
+
+    // What only goes or becomes unknown was mostly filled in for the old object. Parts share the line of their owner.
+    let has_other_values =
+        all.iter().any(|(priority, edit)| *priority != Priority::Main && matches!(edit, Edit::Value { .. }));
+    let shown = if has_other_values && !changed.entry.is_part() { &all } else { &causes };
+    let mut forms = (1..=MAX_CAUSES).rev().map(|max| in_words(shown, max));
+    forms.find(|words| words.chars().count() <= MAX_REPLACEMENT_CHARS)
 }
 
 fn permissions(changed: Changed<'_>, changes: &Changes<'_>) -> Vec<Edit> {

@@ -9,11 +9,15 @@ use plangate_secrets::decode_user_data;
 use plangate_secrets::free_text::has_omission;
 use plangate_secrets::harmless::is_harmless;
 
-const MAX_WORDS: usize = 3;
+const MAX_WORDS: usize = 2;
 const MAX_WORD_CHARS: usize = 48;
 
 /// Names the words that only one side has. `None` if there are none, or none that is harmless.
 pub(super) fn difference(key: &str, before: &str, after: &str) -> Option<String> {
+    // Single words of prose say nothing.
+    if key.ends_with("description") || key == "comment" {
+        return None;
+    }
     let [old, new] = [before, after].map(|text| decode_user_data(key, text).unwrap_or_else(|| text.to_owned()));
     // The words of a placeholder are not the text's own.
     if has_omission(&old) != has_omission(&new) {
@@ -39,7 +43,7 @@ pub(super) fn difference(key: &str, before: &str, after: &str) -> Option<String>
 }
 
 fn words(text: &str) -> Vec<&str> {
-    let all = text.split(|c: char| c.is_whitespace() || "\"'`,;=()[]{}|".contains(c));
+    let all = text.split(|c: char| c.is_whitespace() || "\"'`,;=()[]{}|!".contains(c));
     let has_placeholders = has_omission(text);
     let is_number = |word: &str| word.bytes().all(|byte| byte.is_ascii_digit());
     all.filter(|word| word.contains(char::is_alphanumeric) && !(has_placeholders && is_number(word))).collect()
