@@ -117,11 +117,11 @@ impl Text {
         self.has(&|part| *part == Part::Subject)
     }
 
-    /// Replaces each part for which `replacement` returns a text, also in lists. It also gets the part before.
-    pub fn replace(&mut self, replacement: &mut impl FnMut(&Part, Option<&Part>) -> Option<Self>) {
+    /// Replaces each part for which `replacement` returns a text, also in lists. It also gets the parts before.
+    pub fn replace(&mut self, replacement: &mut impl FnMut(&Part, &[Part]) -> Option<Self>) {
         let mut position = 0;
         while let Some((before, [part, ..])) = self.0.split_at_mut_checked(position) {
-            if let Some(text) = replacement(part, before.last()) {
+            if let Some(text) = replacement(part, before) {
                 let end = position + text.0.len();
                 self.0.splice(position..=position, text.0);
                 position = end;

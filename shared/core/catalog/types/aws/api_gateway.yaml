@@ -12,7 +12,7 @@ aws_api_gateway_api_key:
 aws_api_gateway_authorizer:
   access: either
   access_sentences:
-    - {may_be: public, text: "Adds an API authorizer[ ({type})]"}
+    - {may_be: public, text: "Adds an API authorizer[~ ({type})]"}
   needs:
     - {id: function, if: {authorizer_credentials: unset}, service: apigateway.amazonaws.com, to: authorizer_uri>aws_lambda_function.arn,
       type: aws_lambda_function, actions: [lambda:InvokeFunction], verb: invoke}
@@ -62,7 +62,7 @@ aws_api_gateway_integration:
   name: {scope: region, attributes: [rest_api_id, resource_id, http_method], second_creation: overwrites}
   access: grant
   access_sentences:
-    - {may_be: any, text: "Adds an API integration[ for {http_method}][ ({type})][ with {uri}]"}
+    - {may_be: any, text: "Adds an API integration[ for {http_method}][~ ({type})][ with {uri}]"}
   harms:
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []}, paths: [.uri]}
   constraints:

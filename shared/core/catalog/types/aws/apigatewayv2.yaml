@@ -23,7 +23,7 @@ aws_apigatewayv2_api_mapping:
 aws_apigatewayv2_authorizer:
   access: either
   access_sentences:
-    - {may_be: public, text: "Adds an API authorizer[ ({authorizer_type})][, for tokens from {jwt_configuration.issuer}]"}
+    - {may_be: public, text: "Adds an API authorizer[~ ({authorizer_type})][~, for tokens from {jwt_configuration.issuer}]"}
   needs:
     - {id: function, if: {authorizer_credentials_arn: unset}, service: apigateway.amazonaws.com, to: authorizer_uri>aws_lambda_function.arn,
       type: aws_lambda_function, actions: [lambda:InvokeFunction], verb: invoke}
@@ -45,7 +45,7 @@ aws_apigatewayv2_domain_name:
 aws_apigatewayv2_integration:
   access: grant
   access_sentences:
-    - {may_be: any, text: "Adds an API integration[ ({integration_type})][ with {integration_uri}]"}
+    - {may_be: any, text: "Adds an API integration[~ ({integration_type})][ with {integration_uri}]"}
   harms:
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []}, paths: [.integration_uri]}
   needs:

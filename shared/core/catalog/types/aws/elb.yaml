@@ -7,7 +7,7 @@ aws_elb:
   access_sentences:
     - {if: {internal: false}, grade: public, claim: public-balancer, text: <The load balancer> is|are reachable from the internet}
     - {if: {internal: true}, grade: further-actions, claim: internal-balancer, text: "Creates an internal load balancer[, {name}]"}
-    - {may_be: public, claim: balancer, text: "Creates a load balancer[ {name}], which is public unless `internal` is set"}
+    - {may_be: public, claim: balancer, text: "Creates a load balancer[ {name}]~, which is public unless `internal` is set"}
   harms:
     - {reason: safeguard-removed, subject: Encryption, change: {down: [[HTTPS, TLS, SSL], [HTTP, TCP]]}, paths: [lb_protocol]}
     - {reason: safeguard-removed, subject: Redundancy, change: fewer, paths: [.availability_zones, .subnets]}
@@ -30,7 +30,7 @@ aws_lb:
   access_sentences:
     - {if: {internal: false}, grade: public, claim: public-balancer, text: <The load balancer> is|are reachable from the internet}
     - {if: {internal: true}, grade: further-actions, claim: internal-balancer, text: "Creates an internal load balancer[, {name}]"}
-    - {may_be: public, claim: balancer, text: "Creates a load balancer[ {name}], which is public unless `internal` is set"}
+    - {may_be: public, claim: balancer, text: "Creates a load balancer[ {name}]~, which is public unless `internal` is set"}
   harms:
     - {reason: safeguard-removed, subject: Redundancy, change: fewer, paths: [.subnets]}
   deletion:
@@ -55,7 +55,7 @@ aws_lb_listener:
   access_sentences:
     - {if: {default_action.type: redirect}, may_be: public,
        text: "<The load balancer> redirects requests[ on port {port}][ to port {default_action.redirect.port}]"}
-    - {may_be: public, text: "<The load balancer> accepts[ {protocol}] traffic[ on port {port}][, with action {default_action.type}]"}
+    - {may_be: public, text: "<The load balancer> accepts[ {protocol}] traffic[ on port {port}][~, with action {default_action.type}]"}
   harms:
     - {reason: safeguard-removed, subject: Encryption, change: {down: [[HTTPS, TLS, SSL], [HTTP, TCP]]}, paths: [.protocol]}
     - {reason: service-stopped, subject: Traffic, change: {down: [[forward], [fixed-response]]}, paths: ["*action.type"]}
@@ -93,7 +93,7 @@ aws_lb_listener_rule:
   access: grant
   access_sentences:
     - {may_be: public,
-       text: "Adds a listener rule[ ({action.type})][ for host {condition.host_header.values}][ at path {condition.path_pattern.values}]"}
+       text: "Adds a listener rule[~ ({action.type})][ for host {condition.host_header.values}][ at path {condition.path_pattern.values}]"}
   harms:
     - {reason: service-stopped, subject: Traffic, change: {down: [[forward], [fixed-response]]}, paths: ["*action.type"]}
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: [arn, target_group_arn]}, paths: [.action]}

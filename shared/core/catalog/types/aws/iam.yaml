@@ -270,7 +270,7 @@ aws_iam_user_group_membership:
   access: either
   access_rules: {targets: [user], attributes: {groups: exact}}
   access_sentences:
-    - {may_be: any, text: "Adds a user[ {user}] to groups[: {groups}]"}
+    - {may_be: any, text: "Adds a user[ {user}] to groups[~: {groups}]"}
 
 aws_iam_user_login_profile:
   name: {scope: account, attributes: [user], ignore_case: [user], second_creation: fails}

@@ -36,7 +36,7 @@ aws_s3_bucket:
     - {attribute: replication_configuration, if: {replication_configuration.rules.destination.bucket: set}, may_be: other-account,
        text: "Replicates <the bucket> to {replication_configuration.rules.destination.bucket}"}
     - {attribute: logging, may_be: other-account, text: "<The bucket> sends|send access logs to {logging.target_bucket}"}
-    - {attribute: website, may_be: public, text: "Serves <the bucket> as a website, with {website.index_document,website.redirect_all_requests_to}"}
+    - {attribute: website, may_be: public, text: "Serves <the bucket> as a website~, with {website.index_document,website.redirect_all_requests_to}"}
   unset: [acl, cors_rule, grant, logging, policy, replication_configuration, website]
   harms:
     - {reason: safeguard-removed, subject: Retention, severity: critical, change: expiry, paths: [.lifecycle_rule]}
@@ -79,7 +79,7 @@ aws_s3_bucket_cors_configuration:
   name: {scope: global, attributes: [bucket], second_creation: overwrites}
   access: either
   access_sentences:
-    - {may_be: public, text: "<The bucket> allows|allow cross-origin requests[ from {cors_rule.allowed_origins}][: {cors_rule.allowed_methods}]"}
+    - {may_be: public, text: "<The bucket> allows|allow cross-origin requests[ from {cors_rule.allowed_origins}][~: {cors_rule.allowed_methods}]"}
 
 aws_s3_bucket_intelligent_tiering_configuration:
   name: {scope: global, attributes: [bucket, name], second_creation: overwrites}
@@ -155,7 +155,7 @@ aws_s3_bucket_ownership_controls:
   access_rules: {targets: [bucket], attributes: {rule: exact}}
   access_sentences:
     - {attribute: rule, if: {rule.object_ownership: [BucketOwnerPreferred, ObjectWriter]}, may_be: any,
-       text: "Enables ACLs on <the bucket> ({rule.object_ownership})"}
+       text: "Enables ACLs on <the bucket>~ ({rule.object_ownership})"}
 
 aws_s3_bucket_policy:
   name: {scope: global, attributes: [bucket], second_creation: overwrites}

@@ -11,7 +11,7 @@ aws_default_route_table:
   access_rules: {attributes: {propagating_vgws: members, route: members}}
   access_sentences:
     - {attribute: route, may_be: public,
-       claim: routes, text: "<The route table> has|have routes to {route.cidr_block}, including one through {route.gateway_id,route.transit_gateway_id,route.vpc_peering_connection_id,route.nat_gateway_id}"}
+       claim: routes, text: "<The route table> has|have routes to {route.cidr_block}~, including one through {route.gateway_id,route.transit_gateway_id,route.vpc_peering_connection_id,route.nat_gateway_id}"}
   unset: [route]
   setting_of: {attribute: default_route_table_id}
   harms:
@@ -54,13 +54,13 @@ aws_flow_log:
 aws_internet_gateway:
   access: grant
   access_sentences:
-    - {may_be: public, text: "Connects the VPC[ {vpc_id}] to the internet, for subnets with a route to the gateway"}
+    - {may_be: public, text: "Connects the VPC[ {vpc_id}] to the internet~, for subnets with a route to the gateway"}
 
 aws_internet_gateway_attachment:
   name: {scope: global, attributes: [internet_gateway_id, vpc_id], second_creation: either}
   access: grant
   access_sentences:
-    - {may_be: public, text: "Connects the VPC[ {vpc_id}] to the internet, for subnets with a route to the gateway"}
+    - {may_be: public, text: "Connects the VPC[ {vpc_id}] to the internet~, for subnets with a route to the gateway"}
 
 aws_main_route_table_association:
   name: {scope: global, attributes: [vpc_id], second_creation: overwrites}
@@ -117,7 +117,7 @@ aws_route:
     - {if: {transit_gateway_id: set}, may_be: public,
        text: "Routes traffic[ for {destination_cidr_block,destination_ipv6_cidr_block,destination_prefix_list_id}] through a transit gateway[, {transit_gateway_id}]"}
     - {if: {vpc_peering_connection_id: set}, may_be: other-account,
-       text: "Routes traffic[ for {destination_cidr_block,destination_ipv6_cidr_block,destination_prefix_list_id}] to a peered VPC[, through {vpc_peering_connection_id}]"}
+       text: "Routes traffic[ for {destination_cidr_block,destination_ipv6_cidr_block,destination_prefix_list_id}] to a peered VPC[~, through {vpc_peering_connection_id}]"}
     - {if: {nat_gateway_id: set}, grade: further-actions,
        text: "Routes outgoing traffic[ for {destination_cidr_block,destination_ipv6_cidr_block,destination_prefix_list_id}] through a NAT gateway[, {nat_gateway_id}]"}
     - {if: {egress_only_gateway_id: set}, grade: further-actions, text: "Routes outgoing traffic[ for {destination_ipv6_cidr_block}] to the internet"}
@@ -129,7 +129,7 @@ aws_route_table:
   access_rules: {attributes: {propagating_vgws: members, route: members}}
   access_sentences:
     - {attribute: route, may_be: public,
-       claim: routes, text: "<The route table> has|have routes to {route.cidr_block}, including one through {route.gateway_id,route.transit_gateway_id,route.vpc_peering_connection_id,route.nat_gateway_id}"}
+       claim: routes, text: "<The route table> has|have routes to {route.cidr_block}~, including one through {route.gateway_id,route.transit_gateway_id,route.vpc_peering_connection_id,route.nat_gateway_id}"}
   unset: [propagating_vgws, route]
 
 aws_route_table_association:
@@ -309,7 +309,7 @@ aws_vpn_concentrator: {access: none}
 aws_vpn_connection:
   access: grant
   access_sentences:
-    - {may_be: other-account, text: "Adds a VPN connection to an outside network[, through {customer_gateway_id}]"}
+    - {may_be: other-account, text: "Adds a VPN connection to an outside network[~, through {customer_gateway_id}]"}
 
 aws_vpn_connection_route:
   name: {scope: global, attributes: [vpn_connection_id, destination_cidr_block], second_creation: either}

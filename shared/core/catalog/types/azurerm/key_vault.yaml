@@ -15,7 +15,7 @@ azurerm_key_vault:
 azurerm_key_vault_access_policy:
   access: either
   access_sentences:
-    - {may_be: any, text: "Gives a principal[, {object_id},] access to the vault[; secrets: {secret_permissions}][; keys: {key_permissions}]"}
+    - {may_be: any, text: "Gives a principal[, {object_id},] access to the vault[~; secrets: {secret_permissions}][~; keys: {key_permissions}]"}
 
 azurerm_key_vault_certificate: {access: none}
 azurerm_key_vault_certificate_contacts: {access: none}

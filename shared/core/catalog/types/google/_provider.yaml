@@ -10,7 +10,7 @@ access_sentences:
   - {types: [google_compute_*instance_template], attribute: network_interface, if: {network_interface.access_config: set}, may_be: any,
      claim: instance-address, text: <The instance> gets|get a public IP address}
   - {types: [google_compute_*instance_template], attribute: service_account, may_be: any,
-     claim: instance-account, text: "<The instance> runs|run as {service_account.email}[, with scopes {service_account.scopes}]"}
+     claim: instance-account, text: "<The instance> runs|run as {service_account.email}[~, with scopes {service_account.scopes}]"}
 
 # The `ignored` rules are for names that have another meaning.
 harms:

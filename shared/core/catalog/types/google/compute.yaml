@@ -51,7 +51,7 @@ google_compute_instance:
     - {attribute: network_interface, if: {network_interface.access_config: set}, may_be: any, claim: instance-address,
        text: <The instance> gets|get a public IP address}
     - {attribute: service_account, may_be: any, claim: instance-account,
-       text: "<The instance> runs|run as {service_account.email}[, with scopes {service_account.scopes}]"}
+       text: "<The instance> runs|run as {service_account.email}[~, with scopes {service_account.scopes}]"}
   deletion:
     remains:
       - {data: unknown}

@@ -67,7 +67,7 @@ kubernetes_ingress_class_v1:
 kubernetes_ingress_v1:
   access: grant
   access_sentences:
-    - {may_be: public, text: "Routes outside requests[ for {spec.rule.host}] to services[: {spec.rule.http.path.backend.service.name}]"}
+    - {may_be: public, text: "Routes outside requests[ for {spec.rule.host}] to services[~: {spec.rule.http.path.backend.service.name}]"}
 
 kubernetes_job_v1:
   aliases: [kubernetes_job]

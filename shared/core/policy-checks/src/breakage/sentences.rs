@@ -62,7 +62,10 @@ fn broken(constraint: &Constraint, rule: &BrokenRule, who: &Text, resource: &Res
     let length = |text: &Text| text.to_string().len();
     let claim = |words| Sentence::new("constraint", &[&rule.kind, &rule.id, &who, &name], words);
     let (text, details) = if length(&outcome) + length(&clause) <= MAX_CLAUSE + length(who) + 1 + length(&name) {
-        (claim(text!("{outcome}~: {clause}", outcome, clause)), None)
+        // A clause can go on about one object.
+        let mut words = text!("{outcome}~: {clause}", outcome, clause);
+        words.make_singular();
+        (claim(words), None)
     } else if name.is_empty() && rule.attribute.is_empty() {
         (claim(outcome), Some(clause))
     } else {

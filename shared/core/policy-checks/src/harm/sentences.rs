@@ -128,17 +128,18 @@ fn restart(change: Change<'_>, path: &[&str], cause: &Text) -> Description {
     let (when, severity) = match can_wait {
         // RDS changes the port at once.
         true if !is_on(change.after, "apply_immediately") && path != ["port"] => {
-            ("in its next maintenance window", Severity::Medium)
+            ("in its|their next maintenance window", Severity::Medium)
         }
         true if is_resize
             && ["multi_az", "automatic_failover_enabled"].iter().any(|name| is_on(change.before, name)) =>
         {
-            ("during the apply, with a failover", Severity::Medium)
+            ("during the apply~, with a failover", Severity::Medium)
         }
         // Whoever resizes a server expects that. Other causes are easy to miss.
         false if is_resize => ("during the apply", Severity::Medium),
         _ => ("during the apply", Severity::High),
     };
+    let when = Text::from_template(when, &[]);
     Description::ungraded(say!("restarts", "{OBJECT} restarts|restart {when}~: {cause}", OBJECT, when, cause))
         .with_severity(severity)
 }

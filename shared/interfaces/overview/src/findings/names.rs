@@ -112,7 +112,7 @@ impl<'n> Namer<'n> {
     }
 
     /// The team's own name for an id or an address.
-    fn named(&self, part: &Part, before: Option<&Part>) -> Option<Text> {
+    fn named(&self, part: &Part, before: &[Part]) -> Option<Text> {
         let Part::Name(name) = part else { return None };
         let by_address = if self.is_about_access { self.directory.at(name) } else { None };
         let entry = by_address.or_else(|| identified(name, self.directory))?;
@@ -121,7 +121,7 @@ impl<'n> Namer<'n> {
         // An address or an ARN has told the type, and a name does not.
         let loses_type = (by_address.is_some() || name.starts_with("arn:")) && !object.name.contains(&entry.kind);
         let last_word = |words: &str| words.split_whitespace().next_back().map(str::to_lowercase);
-        let repeats_word = matches!(before, Some(Part::Words(words)) if last_word(words) == last_word(&object.noun));
+        let repeats_word = before.iter().rev().find_map(|part| last_word(&part.to_string())) == last_word(&object.noun);
         let has_noun = loses_type && !repeats_word && entry.kind != "aws_security_group";
         Some(if has_noun { object.to_text() } else { object.name_to_text() })
     }

@@ -91,11 +91,14 @@ impl Shortener<'_> {
     fn cut_at_word(self, text: &Text) -> Option<Text> {
         for (position, part) in text.parts().iter().enumerate().rev() {
             let Part::Words(words) = part else { continue };
-            // A stored detail can bring its own backticks, which must stay in pairs.
-            let ends = words.rmatch_indices(' ').map(|(end, _)| words.split_at(end).0);
-            for kept in ends.filter(|kept| kept.matches('`').count() % 2 == 0) {
+            // The stored detail of a record can bring its own backticks and parentheses, which must stay in pairs.
+            for (kept, rest) in words.rmatch_indices(' ').map(|(end, _)| words.split_at(end)) {
+                if kept.matches('`').count() % 2 == 1 || kept.matches('(').count() > kept.matches(')').count() {
+                    continue;
+                }
+                let ellipsis = if rest.starts_with(" (") { "" } else { " …" };
                 let mut start = start_of(text, position);
-                start.append(&format!("{} …", kept.trim_end_matches(',')).into());
+                start.append(&format!("{}{ellipsis}", kept.trim_end_matches(',')).into());
                 if self.fits(&start) {
                     return Some(start);
                 }
@@ -171,6 +174,10 @@ mod tests {
         let sentences = [
             text!("Database `orders` gets a major upgrade~, which cannot be undone~: {old} → {new}", old, new),
             text!("Alarm `orders` will no longer notify {topics}", topics = Text::list(topics, 3)),
+            text!(
+                "This may bring back {change}",
+                change = "a change by alice, which bob rejected (2027-01-10 09:41 UTC, run 01K7)"
+            ),
             text!("Security group {clients} admits {jobs} on port 5432", clients, jobs),
         ];
         let shortener = Shortener(&[]);
