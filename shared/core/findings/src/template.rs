@@ -9,7 +9,7 @@
 
 use std::fmt::Display;
 
-use super::{Part, Text};
+use crate::text::{Part, Text};
 
 /// Makes a [`Text`] from a template and its values: `text!("{role} gains|gain {actions}", role, actions = list)`.
 #[macro_export]
