@@ -298,6 +298,17 @@ fn an_access_policy_of_a_cluster_names_who_gains_it() {
 }
 
 #[test]
+fn an_access_policy_of_a_cluster_shows_the_account_of_its_role() {
+    let values = json!({
+        "cluster_name": "shop", "principal_arn": "arn:aws:iam::999988887777:role/deploy",
+        "policy_arn": "arn:aws:eks::aws:cluster-access-policy/AmazonEKSClusterAdminPolicy",
+    });
+    let rows = vec![create("aws_eks_access_policy_association.deploy", &values)];
+    let review = Project::with_plan(&plan(rows)).json("plan.json");
+    assert!(review["plans"][0]["findings"].to_string().contains("999988887777"), "{review}");
+}
+
+#[test]
 fn an_object_that_changes_its_address_is_one_row_and_two_findings() {
     let policy = json!({ "repository": "forge", "policy": "{}" });
     let rows = vec![

@@ -24,7 +24,7 @@ datadog_logs_index:
       - {data: unknown}
   constraints:
     - {id: drops-all, each: exclusion_filter, reason: monitoring-reduced, text: "a filter drops all logs",
-       if: {is_enabled: true, filter.query: {none: {not: ["*", "status:*"]}}, filter.sample_rate: {above: 0.99}}}
+       if: {is_enabled: true, filter.query: {none: {not: ["*", "status:*", "service:*"]}}, filter.sample_rate: {above: 0.99}}}
 
 datadog_monitor:
   harms:

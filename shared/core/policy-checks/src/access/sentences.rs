@@ -92,8 +92,7 @@ fn of_grants(change: Change<'_>, path: Option<&str>, budget: &StepBudget) -> Opt
             Some(("kubernetes", kind)) => kubernetes::grants(kind, resource, budget),
             _ => Vec::new(),
         };
-        // The addresses of a rule that denies are those that it blocks.
-        if all.is_empty() && resource.get("deny").is_empty() {
+        if all.is_empty() && !google::only_denies(change.kind, resource) {
             all.extend(names.iter().flat_map(|name| sources::admitted(name, resource.get(name))));
         }
         all

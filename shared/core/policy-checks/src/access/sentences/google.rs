@@ -95,6 +95,11 @@ fn with_role(mut description: Description, role: Option<&str>) -> Description {
     if is_narrow { description } else { description.possibly(&[Grade::Administrative]) }
 }
 
+/// The addresses of such a firewall rule are those that it blocks.
+pub(super) fn only_denies(kind: &str, rule: &Value<'_>) -> bool {
+    kind == "google_compute_firewall" && rule.get("allow").is_empty() && !rule.get("deny").is_empty()
+}
+
 fn firewall(rule: &Value<'_>, budget: &StepBudget) -> Option<Vec<Description>> {
     let allowed = rule.get("allow");
     if allowed.is_unseen() || *rule.get("disabled") == Value::Bool(true) {
