@@ -74,7 +74,7 @@ def paths_of_entry(entry: Json) -> Iterator[tuple[Word, str]]:
 
 
 def paths_in(term: str) -> Iterator[str]:
-    for factor in term.split(" * "):
+    for factor in re.split(" [*-] ", term):
         if not re.fullmatch(r"-?[\d.]+", factor):
             yield re.sub(r"^\w+\((.*)\)$", r"\1", factor)
 
@@ -82,17 +82,17 @@ def paths_in(term: str) -> Iterator[str]:
 def operands(test: Any) -> Iterator[Word]:
     """The terms that a test compares with."""
     for name, operand in test.items() if isinstance(test, dict) else ():
-        if name in ("above", "below", "among", "starts", "ends", "other_version", "other_major", "older_version"):
+        if name in ("above", "below", "among", "starts", "ends", "other_version", "other_major", "older_version", "written"):
             yield operand
         elif name in ("not", "none", "all", "any"):
             yield from (term for inner in (operand if isinstance(operand, list) else [operand]) for term in operands(inner))
 
 
 def paths_of_breakage(kind: str, rule: Json) -> Iterator[tuple[str, Word, str]]:
-    """What a need or a constraint reads, each with its type. A path can lead through other resources."""
+    """What a need, a constraint or a reference reads, each with its type. A path can lead through other resources."""
     clauses = [clause for field in ("if", "was", "unless") for clause in rule.get(field, {}).items()]
     terms = [*(word for term, test in clauses for word in (term, *operands(test))), *rule.get("ports", [])]
-    terms += [rule[field] for field in ("to", "role", "source", "groups", "who") if field in rule]
+    terms += [*rule.get("with", []), *(rule[field] for field in ("to", "role", "source", "groups", "who", "fits", "region") if field in rule)]
     start = f"{rule['each']}." if "each" in rule else ""
     for word in terms:
         for first, *hops in ((path[1:] if path.startswith(".") else start + path).split(">") for path in paths_in(word)):
@@ -142,7 +142,7 @@ class Judge:
                 yield f"{alias.place}: there is no type {alias} with the attributes of {kind}"
         if (owner := entry.get("setting_of", {}).get("type")) and owner not in self.paths:
             yield f"{owner.place}: there is no type {owner}"
-        read = [use for rule in [*entry.get("needs", []), *entry.get("constraints", [])] for use in paths_of_breakage(kind, rule)]
+        read = [use for rule in [*entry.get("needs", []), *entry.get("constraints", []), *entry.get("refers", [])] for use in paths_of_breakage(kind, rule)]
         yield from (f"{word.place}: there is no type {other}" for other, word, _ in read if other not in self.paths)
         uses = [((other,), word, self.described_part(other, path)) for other, word, path in read if other in self.paths]
         yield from self.check_paths([*uses, *(((kind,), *use) for use in paths_of_entry(entry))], entry.get("former_attributes", []))

@@ -79,7 +79,7 @@ def test_the_policy_checks_cannot_import_the_automated_reviewer(imports):
 
 
 def test_only_crates_that_call_aws_compile_its_sdk(packages):
-    with_aws = {"plangate", "plangate-aws", "plangate-faults", "plangate-functions", "plangate-runner"}
+    with_aws = {"plangate", "plangate-aws", "plangate-faults", "plangate-functions", "plangate-runner", "plangate-test-lookups"}
     others = [f"--package={package['name']}" for package in packages if package["name"] not in with_aws]
     assert [crate for crate, _ in resolve_features(ROOT, others, "normal,build,dev") if crate.startswith("aws-")] == []
 

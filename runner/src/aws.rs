@@ -25,7 +25,7 @@ use aws_smithy_http_client::tls;
 use base64::Engine as _;
 use plangate_aws::{CallError, FunctionVariables, Iam, KMS, LAMBDA, PARAMETERS_AT_ONCE, Service, get_parameters};
 use plangate_base::digest::Digest;
-use plangate_plan::document::RolePolicies;
+use plangate_plan::document::{Answer, Lookup, RolePolicies};
 use plangate_plan::provider_target::partition_of;
 use plangate_records::protocol::keys::{CHECKS_REVOCATIONS, NO_TASK_TOKEN, TASK_TOKEN};
 use plangate_records::protocol::order::Sealed;
@@ -399,6 +399,19 @@ impl Cloud for Aws {
             Ok(result) => result.map_err(|error: CallError| failed("reading the policies", &name, &error)),
             Err(_) => Err(RunnerError::gate("IAM did not respond in time")),
         }
+    }
+
+    fn look_up(
+        &self,
+        lookups: &[&Lookup],
+        session: Option<&Session>,
+        timeout: Duration,
+    ) -> Vec<std::result::Result<Answer, String>> {
+        let mut config = self.shared.to_builder();
+        if let Some(session) = session {
+            config = config.credentials_provider(session_credentials(session));
+        }
+        self.wait(plangate_aws::look_up(&config.build(), lookups, timeout))
     }
 
     fn function_variables(&self, arn: &str, session: Option<&Session>) -> Result<FunctionVariables> {

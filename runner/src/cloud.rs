@@ -11,7 +11,7 @@ use std::time::{Duration, SystemTime};
 pub use plangate_aws::FunctionVariables;
 use plangate_base::digest::Digest;
 use plangate_base::types::StoredObject;
-use plangate_plan::document::RolePolicies;
+use plangate_plan::document::{Answer, Lookup, RolePolicies};
 use plangate_records::protocol::order::Sealed;
 
 use crate::error::{Result, RunnerError, io};
@@ -189,6 +189,14 @@ pub trait Cloud: LargeObjects + Send + Sync {
     /// # Errors
     /// The service refuses, or does not respond within `timeout`.
     fn role_policies(&self, role: &str, session: Option<&Session>, timeout: Duration) -> Result<RolePolicies>;
+
+    /// Answers each lookup within `timeout`, as the task or with a `session`. An error is a reason for the log.
+    fn look_up(
+        &self,
+        lookups: &[&Lookup],
+        session: Option<&Session>,
+        timeout: Duration,
+    ) -> Vec<std::result::Result<Answer, String>>;
 
     /// What Lambda tells the task, or a `session` in the function's account, about its variables (`lambda:GetFunction`).
     fn function_variables(&self, arn: &str, session: Option<&Session>) -> Result<FunctionVariables>;

@@ -11,6 +11,7 @@ use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::time::{Duration, Instant, SystemTime};
 
+use plangate_plan::provider_target::account_of;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::identity::is_session_of;
 use plangate_records::protocol::order::WorkOrder;
@@ -27,6 +28,17 @@ const RETRY: Duration = Duration::from_secs(30);
 
 /// No further renewal begins after this time, because the engine is not watched meanwhile.
 const RENEWING: Duration = Duration::from_secs(2);
+
+/// Returns a session of a role that the workspace has for plans in `account`, or `None` if that is the task's own role.
+pub(crate) fn session_in(context: &PhaseContext<'_>, account: &str) -> Result<Option<Session>> {
+    let order = context.order;
+    let is_in_account = |role: &&str| account_of(role) == Some(account);
+    match order.aws_profiles().into_values().flatten().find(is_in_account) {
+        Some(role) => context.cloud.assume(role, order.workspace.as_str(), order.run.as_str()).map(Some),
+        None if is_in_account(&order.roles.plan.as_str()) => Ok(None),
+        None => Err(RunnerError::gate("the workspace has no plan role in that account")),
+    }
+}
 
 /// The credentials of a phase.
 #[derive(Default)]

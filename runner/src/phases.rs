@@ -17,6 +17,7 @@ mod interruption;
 mod kept_backend;
 mod live_outputs;
 pub mod local_exec;
+mod lookups;
 mod new_attributes;
 mod partial;
 mod pinned_providers;

@@ -101,7 +101,12 @@ fn complete(
 ) {
     let files = directory.to_configuration(policy.secret_variables.clone());
     let declared = DeclaredSecrets::from_plan(&files, policy, plan, secrets);
-    plan.set_flows(FlowGraph::from_files(&files.modules).to_flows(&|_| true));
+    let graph = FlowGraph::from_files(&files.modules);
+    let mut flows = graph.to_flows(&|_| true);
+    if is_current {
+        flows.dependencies = graph.to_dependencies(plan);
+    }
+    plan.set_flows(flows);
     let mut proofs = directory.proofs(plan, &policy.secret_variables);
     omit_constants(&mut proofs, plan, &declared);
     plan.set_proofs(proofs);

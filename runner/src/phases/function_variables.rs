@@ -15,6 +15,7 @@ use plangate_secrets::ModuleFiles;
 use serde_json::Value;
 
 use crate::cloud::FunctionVariables;
+use crate::credentials::session_in;
 use crate::error::{MAX_DENIALS, Result, RunnerError};
 use crate::phase_context::PhaseContext;
 use crate::phases::plan_document::{self, ResourceChanges};
@@ -79,14 +80,6 @@ fn denial(context: &PhaseContext<'_>, function: &Value) -> Option<Denial> {
 
 /// Asks as a role that the workspace has for plans in the function's account.
 fn ask(context: &PhaseContext<'_>, arn: &str) -> Result<FunctionVariables> {
-    let (order, cloud) = (context.order, context.cloud);
-    let is_in_account = |role: &&str| account_of(role) == account_of(arn);
-    match order.aws_profiles().into_values().flatten().find(is_in_account) {
-        Some(role) => {
-            let session = cloud.assume(role, order.workspace.as_str(), order.run.as_str())?;
-            cloud.function_variables(arn, Some(&session))
-        }
-        None if is_in_account(&order.roles.plan.as_str()) => cloud.function_variables(arn, None),
-        None => Err(RunnerError::gate("the workspace has no plan role in the function's account")),
-    }
+    let session = session_in(context, account_of(arn).unwrap_or_default())?;
+    context.cloud.function_variables(arn, session.as_ref())
 }

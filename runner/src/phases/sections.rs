@@ -3,9 +3,9 @@
 use plangate_base::types::Phase;
 use plangate_bundle::{Dialect, FlowGraph};
 use plangate_plan::document::{
-    FLOWS_SECTION, FORMER_SECTION, INPUTS_SECTION, NEW_ATTRIBUTES_SECTION, NewAttributes, ORIGIN_SECTION,
-    PERMISSIONS_SECTION, PREDICTIONS_SECTION, PROGRAMS_SECTION, PROOFS_SECTION, PROVIDERS_SECTION, PlanDocument,
-    PlanOrigin, TEXT_ORIGINS_SECTION, is_aws_provider,
+    FLOWS_SECTION, FORMER_SECTION, Flows, INPUTS_SECTION, LOOKUPS_SECTION, NEW_ATTRIBUTES_SECTION, NewAttributes,
+    ORIGIN_SECTION, PERMISSIONS_SECTION, PREDICTIONS_SECTION, PROGRAMS_SECTION, PROOFS_SECTION, PROVIDERS_SECTION,
+    PlanDocument, PlanOrigin, TEXT_ORIGINS_SECTION, is_aws_provider,
 };
 use plangate_plan::setup::{PlanSetup, SETUP_SECTION};
 use plangate_policy_checks::predictions::is_judged;
@@ -19,7 +19,7 @@ use crate::phase_context::PhaseContext;
 use crate::phases::copies::Copies;
 use crate::phases::hidden_places::Former;
 use crate::phases::prepare::Prepared;
-use crate::phases::{ephemeral, preflight, redaction};
+use crate::phases::{ephemeral, lookups, preflight, redaction};
 
 /// Adds the sections and the marks of computed values to `document`. The apply adds them again, because a projection is also made of them.
 ///
@@ -123,7 +123,8 @@ pub(crate) fn add(
         of_plan.extend(section(PREDICTIONS_SECTION, &predict(sources, is_judged))?);
         let is_file = |word: &str| !word.starts_with('/') && prepared.engine.directory.join(word).is_file();
         let graph = FlowGraph::from_files(&files.modules);
-        of_plan.extend(section(FLOWS_SECTION, &graph.to_flows(&is_file))?);
+        let flows = Flows { dependencies: graph.to_dependencies(&plan), ..graph.to_flows(&is_file) };
+        of_plan.extend(section(FLOWS_SECTION, &flows)?);
         of_plan.extend(section(INPUTS_SECTION, &graph.to_inputs(&plan))?);
     }
     // While plangate only observes, its apply role is denied everything.
@@ -132,6 +133,10 @@ pub(crate) fn add(
     }
     let mut marked = plan.to_marked_json();
     marked.splice(1..=first_origin.len(), [section(ORIGIN_SECTION, &origin)?, of_plan].concat());
+    if order.phase == Phase::Plan && plan.changed_in_aws().next().is_some() {
+        let answers = section(LOOKUPS_SECTION, &lookups::ask(context, &marked))?;
+        marked.splice(1..1, answers);
+    }
     Ok(marked)
 }
 

@@ -50,6 +50,15 @@ impl Cloud for Bucket {
         Err(RunnerError::gate("not here"))
     }
 
+    fn look_up(
+        &self,
+        _: &[&plangate_plan::document::Lookup],
+        _: Option<&Session>,
+        _: std::time::Duration,
+    ) -> Vec<std::result::Result<plangate_plan::document::Answer, String>> {
+        Vec::new()
+    }
+
     fn role_policies(
         &self,
         _: &str,

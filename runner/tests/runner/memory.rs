@@ -7,6 +7,7 @@ use std::time::{Duration, SystemTime};
 
 use plangate_base::digest::Digest;
 use plangate_base::outside_call::Denial;
+use plangate_plan::document::{Answer, Lookup};
 use plangate_runner::cloud::{
     Cloud, Fetched, FunctionVariables, LISTED, LargeObjects, Listed, LocalFile, LockItem, ObjectVersion, Place,
     Protection, Put, Secret, Session, Token,
@@ -61,6 +62,8 @@ pub(crate) struct Memory {
     pub(crate) renewed: Mutex<Vec<String>>,
     /// What Lambda says about every function. Without it, Lambda cannot be reached.
     pub(crate) function_variables: Mutex<Option<FunctionVariables>>,
+    /// The names that were looked up. The account has none of them.
+    pub(crate) looked_up: Mutex<Vec<String>>,
 }
 
 impl Memory {
@@ -224,6 +227,16 @@ impl Cloud for Memory {
         _: Duration,
     ) -> Result<plangate_plan::document::RolePolicies> {
         Err(RunnerError::gate("not here"))
+    }
+
+    fn look_up(
+        &self,
+        lookups: &[&Lookup],
+        _: Option<&Session>,
+        _: Duration,
+    ) -> Vec<std::result::Result<Answer, String>> {
+        self.looked_up.lock().unwrap().extend(lookups.iter().map(|lookup| lookup.object.name.clone()));
+        vec![Ok(Answer::Missing); lookups.len()]
     }
 
     fn function_variables(&self, _: &str, _: Option<&Session>) -> Result<FunctionVariables> {

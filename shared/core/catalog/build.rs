@@ -12,7 +12,7 @@ use std::{env, fs};
 use granit_parser::{Event, Parser, ScalarStyle};
 
 /// The files that are parsed as a whole.
-const FILES: [&str; 4] = ["plan_needs.yaml", "costs.yaml", "price_keys.yaml", "texts.yaml"];
+const FILES: [&str; 5] = ["lookups.yaml", "plan_needs.yaml", "costs.yaml", "price_keys.yaml", "texts.yaml"];
 
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
 

@@ -61,7 +61,8 @@ pub(crate) fn planned(
 }
 
 pub(crate) fn with_policy(expression: &str, more: &str) -> Project {
-    planned(create(USER, &json!({ "bucket": "exports" })), "policy", expression, more, |_| {})
+    let arguments = format!("{expression}\n bucket = aws_s3_bucket.new.bucket");
+    planned(create(USER, &json!({ "bucket": "exports" })), "policy", &arguments, more, |_| {})
 }
 
 pub(crate) fn allowing(principal: &str, resource: &str) -> String {

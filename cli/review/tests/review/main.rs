@@ -26,6 +26,7 @@ mod placeholders;
 mod predicted_secrets;
 mod project;
 mod redaction;
+mod references;
 mod several_plans;
 mod severities;
 mod summary;

@@ -1,10 +1,32 @@
 //! Endpoints of the services that have no SDK crate here.
 
-use aws_config::SdkConfig;
+use aws_config::{Region, SdkConfig};
 use aws_sdk_sts::config::endpoint::{DefaultResolver, Params, ParamsBuilder, ResolveEndpoint as _};
 use aws_smithy_runtime_api::client::endpoint::{EndpointFuture, EndpointResolverParams, ResolveEndpoint};
 use aws_smithy_types::endpoint::Endpoint;
 use aws_types::service_config::ServiceConfigKey;
+
+/// The services with one endpoint and one signing region for each partition.
+const GLOBAL: [(&str, &str, &str, &str); 6] = [
+    ("iam", "aws", "https://iam.amazonaws.com", "us-east-1"),
+    ("iam", "aws-cn", "https://iam.cn-north-1.amazonaws.com.cn", "cn-north-1"),
+    ("iam", "aws-us-gov", "https://iam.us-gov.amazonaws.com", "us-gov-west-1"),
+    ("route53", "aws", "https://route53.amazonaws.com", "us-east-1"),
+    ("route53", "aws-cn", "https://route53.amazonaws.com.cn", "cn-northwest-1"),
+    ("route53", "aws-us-gov", "https://route53.us-gov.amazonaws.com", "us-gov-west-1"),
+];
+
+pub(crate) fn is_global(host: &str) -> bool {
+    GLOBAL.iter().any(|(own, ..)| *own == host)
+}
+
+/// The configuration for such a service. `None` for a partition whose endpoint is not known.
+pub(crate) fn global_config(config: &SdkConfig, host: &str, partition: &str) -> Option<SdkConfig> {
+    let (_, _, endpoint, region) = GLOBAL.into_iter().find(|(own, name, ..)| (*own, *name) == (host, partition))?;
+    Some(
+        config.to_builder().region(Region::new(region)).endpoint_url(config.endpoint_url().unwrap_or(endpoint)).build(),
+    )
+}
 
 /// The endpoint of a service: the configured one, else the one in the configured region.
 #[derive(Debug)]

@@ -1,21 +1,15 @@
 //! Reads the policies of an IAM role.
 
-use aws_config::{Region, SdkConfig};
+use aws_config::SdkConfig;
 use aws_smithy_runtime_api::client::result::SdkError;
 use percent_encoding::percent_decode_str;
 use serde_json::Value;
 
+use crate::endpoint::global_config;
 use crate::service::{CallError, Names, Post, Service};
 use crate::xml;
 
 const IAM: Names = Names { id: "IAM", host: "iam", target: "" };
-
-/// IAM has one endpoint and one signing region for each partition.
-const PARTITIONS: [(&str, &str, &str); 3] = [
-    ("aws", "https://iam.amazonaws.com", "us-east-1"),
-    ("aws-cn", "https://iam.cn-north-1.amazonaws.com.cn", "cn-north-1"),
-    ("aws-us-gov", "https://iam.us-gov.amazonaws.com", "us-gov-west-1"),
-];
 
 /// A client of IAM.
 #[derive(Debug, Clone)]
@@ -24,10 +18,7 @@ pub struct Iam(Service);
 impl Iam {
     /// Returns `None` for a partition whose endpoint is not known.
     pub fn new(config: &SdkConfig, partition: &str) -> Option<Self> {
-        let (_, endpoint, region) = PARTITIONS.into_iter().find(|(name, ..)| *name == partition)?;
-        let config =
-            config.to_builder().region(Region::new(region)).endpoint_url(config.endpoint_url().unwrap_or(endpoint));
-        Some(Self(Service::new(&config.build(), IAM)))
+        Some(Self(Service::new(&global_config(config, IAM.host, partition)?, IAM)))
     }
 
     /// Reads the permissions boundary of a role, if it has one.

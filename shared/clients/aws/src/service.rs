@@ -45,7 +45,7 @@ pub type CallError = SdkError<ErrorMetadata, HttpResponse>;
 pub struct Names {
     /// Its id in the SDK's configuration: `CloudWatch Logs` for `AWS_ENDPOINT_URL_CLOUDWATCH_LOGS`.
     pub id: &'static str,
-    /// In host names and in signatures.
+    /// In host names. Its last part is in signatures.
     pub host: &'static str,
     /// In front of the operation in `X-Amz-Target`.
     pub target: &'static str,
@@ -143,7 +143,7 @@ fn settings(config: &SdkConfig, names: Names) -> StaticRuntimePlugin {
         // Keeps the content of answers out of the SDK's traces.
         .store_put(SensitiveOutput)
         .store_put(SigV4OperationSigningConfig::default())
-        .store_put(SigningName::from_static(names.host))
+        .store_put(SigningName::from_static(names.host.rsplit('.').next().unwrap_or(names.host)))
         .store_or_unset(config.region().cloned().map(SigningRegion::from))
         .store_or_unset(config.app_name().cloned());
     // What is not configured keeps the SDK's default, which unsetting would remove.

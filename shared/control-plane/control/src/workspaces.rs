@@ -9,6 +9,7 @@ pub mod dependency_order;
 pub mod dismissal;
 pub mod dismissal_history;
 pub mod drift_results;
+pub(crate) mod earlier_changes;
 pub(crate) mod failed_runs;
 pub mod inventory;
 pub mod kept_backend;

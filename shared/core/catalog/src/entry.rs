@@ -11,6 +11,7 @@ use crate::deletion::{Deletion, RoutineReplacement};
 use crate::harm::{HarmRule, SettingOf};
 use crate::name::{NameRule, Owner};
 use crate::need::{Need, ResourcePolicy};
+use crate::reference::Reference;
 use crate::summary::SummaryRule;
 use crate::terms::Clauses;
 use crate::unsent::UnsentGroup;
@@ -81,6 +82,8 @@ pub struct ResourceType {
     pub constraints: Vec<Constraint>,
     /// The access that its references need.
     pub needs: Vec<Need>,
+    /// The objects that its attributes name.
+    pub refers: Vec<Reference>,
     /// Who may use it, besides those whose IAM policies allow that.
     pub resource_policy: Option<ResourcePolicy>,
 }

@@ -11,6 +11,7 @@ use serde::de::DeserializeOwned;
 
 use crate::cost::{Costs, PriceKey};
 use crate::entry::{ResourceType, SharedRules};
+use crate::lookups::Lookups;
 use crate::plan_needs::PlanNeeds;
 use crate::texts::Texts;
 
@@ -53,6 +54,12 @@ pub fn common() -> Option<&'static SharedRules> {
 /// What plans need.
 pub fn plan_needs() -> &'static PlanNeeds {
     static PARSED: LazyLock<PlanNeeds> = LazyLock::new(|| parse_file(PLAN_NEEDS));
+    &PARSED
+}
+
+/// The kinds of object that resources refer to.
+pub fn lookups() -> &'static Lookups {
+    static PARSED: LazyLock<Lookups> = LazyLock::new(|| parse_file::<Lookups>(LOOKUPS).with_ids());
     &PARSED
 }
 

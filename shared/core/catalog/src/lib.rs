@@ -16,10 +16,12 @@ pub mod deletion;
 mod entry;
 pub mod harm;
 mod index;
+pub mod lookups;
 pub mod name;
 pub mod need;
 mod noun;
 pub mod plan_needs;
+pub mod reference;
 mod secret_arguments;
 pub mod summary;
 pub mod terms;
@@ -27,7 +29,7 @@ pub mod texts;
 pub mod unsent;
 
 pub use entry::{ResourceType, SharedRules};
-pub use index::{canonical, common, costs, digest, find, plan_needs, price_keys, provider_of, texts, types};
+pub use index::{canonical, common, costs, digest, find, lookups, plan_needs, price_keys, provider_of, texts, types};
 pub use noun::noun;
 pub use secret_arguments::secret_arguments;
 

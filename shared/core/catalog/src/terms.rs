@@ -25,6 +25,8 @@ pub enum Term {
     /// The values before the change.
     Former(ValuePath),
     Product(Vec<Term>),
+    /// The first, less the others.
+    Difference(Vec<Term>),
 }
 
 /// `a.b`, or `a.b>TYPE.c` for the `c` of the resource that `a.b` names.
@@ -55,6 +57,8 @@ pub enum Test {
     Matches(Expression),
     Compares(Relation, Term),
     Fault(Fault),
+    /// The configuration gives this attribute its value, which is thus not just kept from the state.
+    Written(ValuePath),
 }
 
 /// How a value relates to the values of another term.
@@ -78,10 +82,12 @@ pub enum Fault {
     Cron,
     CronOptionalYear,
     KeyLockout,
+    AddressRange,
 }
 
 /// A regular expression, which is compiled when it is first used.
-#[derive(Debug)]
+#[derive(Debug, Deserialize)]
+#[serde(from = "String")]
 pub struct Expression {
     pub text: String,
     compiled: OnceLock<Option<Regex>>,
@@ -90,7 +96,17 @@ pub struct Expression {
 impl Expression {
     /// `None` if it is not valid. The tests of each constraint would show that.
     pub fn is_match(&self, text: &str) -> Option<bool> {
-        Some(self.compiled.get_or_init(|| Regex::new(&self.text).ok()).as_ref()?.is_match(text))
+        Some(self.regex()?.is_match(text))
+    }
+
+    pub(crate) fn regex(&self) -> Option<&Regex> {
+        self.compiled.get_or_init(|| Regex::new(&self.text).ok()).as_ref()
+    }
+}
+
+impl From<String> for Expression {
+    fn from(text: String) -> Self {
+        Self { text, compiled: OnceLock::new() }
     }
 }
 
@@ -119,12 +135,15 @@ impl Term {
             Self::Values(path) | Self::Count(path) | Self::Sum(path) | Self::Length(path) | Self::Former(path) => {
                 vec![path]
             }
-            Self::Product(factors) => factors.iter().flat_map(Self::paths).collect(),
+            Self::Product(terms) | Self::Difference(terms) => terms.iter().flat_map(Self::paths).collect(),
         }
     }
 
     pub fn parse(text: &str) -> Self {
         let argument = |function: &str| Some(text.strip_prefix(function)?.strip_suffix(')')?.to_owned().into());
+        if text.contains(" - ") {
+            return Self::Difference(text.split(" - ").map(Self::parse).collect());
+        }
         if text.contains(" * ") {
             return Self::Product(text.split(" * ").map(Self::parse).collect());
         }
@@ -150,6 +169,7 @@ impl Test {
             Self::Not(test) | Self::None(test) => test.paths(),
             Self::All(tests) | Self::Any(tests) => tests.iter().flat_map(Self::paths).collect(),
             Self::Compares(_, term) => term.paths(),
+            Self::Written(path) => vec![path],
             _ => Vec::new(),
         }
     }
@@ -217,7 +237,8 @@ impl TryFrom<Json> for Test {
             "any" => Self::Any(read(operand)?),
             "steps" => Self::Steps(read(operand)?),
             "fault" => Self::Fault(read(operand)?),
-            "matches" => Self::Matches(Expression { text: word(operand)?, compiled: OnceLock::new() }),
+            "matches" => Self::Matches(word(operand)?.into()),
+            "written" => Self::Written(read(operand)?),
             _ => Self::Compares(read(name.into())?, read(operand)?),
         })
     }

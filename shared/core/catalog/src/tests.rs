@@ -259,3 +259,56 @@ fn the_costs_are_valid_and_name_only_known_types_and_price_keys() {
     let useless: Vec<_> = of_aws.filter(|pattern| !types().any(|entry| pattern.matches(entry.kind))).collect();
     assert!(useless.is_empty(), "{useless:?}");
 }
+
+#[test]
+fn the_lookups_are_valid_and_each_reference_has_a_kind() {
+    let file = Path::new("lookups.yaml");
+    assert_eq!(&read::<lookups::Lookups>(file, &fs::read_to_string(file).unwrap()).unwrap().with_ids(), lookups());
+
+    let mut unused =
+        BTreeSet::from_iter(lookups().kinds.values().filter(|kind| !kind.has_chosen_name).map(|kind| &kind.key));
+    for entry in types() {
+        for reference in &entry.refers {
+            assert!(
+                reference.kinds.iter().all(|key| lookups().kinds.contains_key(key)),
+                "{}: {reference:?}",
+                entry.kind
+            );
+            assert!(reference.fits.iter().all(|other| entry.refers.iter().any(|one| one.to.names == [other.clone()])));
+            unused.retain(|key| !reference.kinds.contains(key));
+        }
+    }
+    assert!(unused.is_empty(), "{unused:?}");
+
+    for (key, kind) in &lookups().kinds {
+        assert!(!kind.noun.is_empty() && kind.text.iter().chain(&kind.arn).all(lookups::Form::is_valid), "{key}");
+        assert!(kind.built_in.iter().chain(&kind.only_listed).all(|names| names.is_match("").is_some()), "{key}");
+        let shown = kind.users.iter().flat_map(|users| users.shown_by.keys().chain([&users.of]));
+        assert!(
+            kind.made_by.keys().chain(shown).all(|name| find(name).is_some_and(|entry| entry.kind == name)),
+            "{key}"
+        );
+    }
+}
+
+#[test]
+fn a_text_names_an_object_only_in_a_form_of_its_kind() {
+    let parse = |kind: &str, text: &str| lookups().kinds[kind].parse(text);
+    let secret =
+        parse("secret", "arn:aws:secretsmanager:eu-west-1:111122223333:secret:shop/db-Ab12Cd:password::").unwrap();
+    assert_eq!((&*secret.name, secret.region.as_deref()), ("shop/db-Ab12Cd", Some("eu-west-1")));
+    assert_eq!(secret.arn.unwrap(), "arn:aws:secretsmanager:eu-west-1:111122223333:secret:shop/db-Ab12Cd");
+    assert_eq!(parse("role", "arn:aws:iam::111122223333:role/service-role/deploy").unwrap().name, "deploy");
+
+    for (kind, text) in [
+        ("bucket", "logs/../other"),
+        ("bucket", "arn:aws:s3:::logs-*"),
+        ("function", "a?Qualifier=1"),
+        ("queue", "arn:aws:sqs:*:111122223333:jobs"),
+        ("role", "arn:aws:iam::111122223333:user/deploy"),
+        ("engine-version", "8.0"),
+        ("engine-version", "16"),
+    ] {
+        assert_eq!(parse(kind, text), None, "{text}");
+    }
+}

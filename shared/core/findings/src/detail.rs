@@ -5,6 +5,7 @@
 
 use std::borrow::Cow;
 
+use crate::broken_reference::BrokenReference;
 use crate::broken_rule::BrokenRule;
 use crate::finding_code::FindingCode;
 
@@ -113,6 +114,8 @@ details! {
     Frozen(String) = "frozen " for ApplyMayFail,
     /// The plan role cannot call this action.
     PlanLacks(String) = "plans lack " for NextPlanFails,
+    /// An object that the resource names.
+    Reference(Box<BrokenReference>) = "" for ReferenceBroken | ApplyMayFail | SameObject,
     /// The role of the apply cannot call an action.
     MissingPermission(MissingPermission) = "" for ApplyMayFail,
     /// Like [`Self::MinorLoss`], for one attribute.
@@ -153,6 +156,7 @@ impl Detail {
         match self {
             Self::Attribute(name) | Self::MinorLossIn(name) => Some(name),
             Self::Breaks(rule) => Some(rule.attribute.as_str()).filter(|name| !name.is_empty()),
+            Self::Reference(reference) => Some(&reference.attribute),
             Self::StandsFor(_, detail) => detail.as_ref()?.attribute(),
             _ => None,
         }
@@ -264,6 +268,16 @@ impl StoredValue for Box<BrokenRule> {
 
     fn read(text: &str) -> Option<Self> {
         BrokenRule::from_text(text).map(Box::new)
+    }
+}
+
+impl StoredValue for Box<BrokenReference> {
+    fn write(&self) -> Cow<'_, str> {
+        self.to_text().into()
+    }
+
+    fn read(text: &str) -> Option<Self> {
+        BrokenReference::from_text(text).map(Box::new)
     }
 }
 

@@ -39,9 +39,9 @@ impl Finding {
         self.address.as_deref().filter(|_| self.deposed.is_none())
     }
 
-    /// Whether it says what will break: a need or a constraint of the catalog, or a partial loss of access.
+    /// Whether it says what will break: a need, a constraint or a reference of the catalog, or a partial loss of access.
     pub fn is_breakage(&self) -> bool {
-        self.reason.is_breakage() || matches!(self.detail, Some(Detail::Breaks(_)))
+        self.reason.is_breakage() || matches!(self.detail, Some(Detail::Breaks(_) | Detail::Reference(_)))
     }
 
     /// Adds a detail.

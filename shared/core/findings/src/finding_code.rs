@@ -177,7 +177,11 @@ coded_enum! {
         /// AWS refuses a setting that the provider accepts, or the setting cannot work. See
         /// docs/reference/harm-findings.md#settings-that-cannot-work.
         SettingInvalid = "setting-invalid" => None,
-        /// Two resource addresses, in this workspace or in two workspaces, manage the same real object. See
+        /// The change names an object that does not exist or cannot be used, or one that it creates without waiting for
+        /// it. See docs/guides/lookups.md.
+        ReferenceBroken = "reference-broken" => None,
+        /// Two resource addresses, in this workspace or in two workspaces, manage the same real object, or a creation
+        /// takes over an object that exists. See
         /// docs/guides/objects.md#fix-two-resources-that-manage-the-same-object.
         SameObject = "same-object" => None,
         /// The provider or AWS may reject one of the changes, so the apply may fail halfway. See
@@ -233,7 +237,7 @@ impl FindingCode {
         matches!(self, Self::AccessLost | Self::ServiceDisrupted)
     }
 
-    /// Whether it comes from the needs and constraints of the catalog, or from a partial loss of access. These have codes of their
+    /// Whether it comes from the needs, constraints and references of the catalog, or from a partial loss of access. These have codes of their
     /// own for the same reason.
     pub const fn is_breakage(self) -> bool {
         matches!(
@@ -245,6 +249,7 @@ impl FindingCode {
                 | Self::FirewallWeakened
                 | Self::MadePublic
                 | Self::SettingInvalid
+                | Self::ReferenceBroken
         )
     }
 
@@ -302,6 +307,7 @@ impl FindingCode {
             | Self::FirewallWeakened
             | Self::MadePublic
             | Self::SettingInvalid
+            | Self::ReferenceBroken
             | Self::SameObject
             | Self::ApplyMayFail
             | Self::ResourceNotFound

@@ -235,6 +235,7 @@ fn from_reason(reason: FindingCode) -> Headline {
         FindingCode::FirewallWeakened => medium("A rule of a firewall will stop blocking"),
         FindingCode::MadePublic => medium("Something private will become public"),
         FindingCode::SettingInvalid => high("A setting cannot work"),
+        FindingCode::ReferenceBroken => high("The change relies on an object that is missing or cannot be used"),
         FindingCode::SameObject => high("Two resources manage the same object"),
         FindingCode::ApplyMayFail => high("The apply may fail halfway"),
         FindingCode::CustomRuleDenied => medium("A custom rule requires manual approval"),

@@ -14,6 +14,7 @@
 //! println!("{}", Headline::new(&finding).text);
 //! ```
 
+mod broken_reference;
 mod broken_rule;
 mod detail;
 mod finding;
@@ -30,6 +31,7 @@ mod template;
 mod text;
 mod verdicts;
 
+pub use broken_reference::{BrokenReference, ReferenceProblem};
 pub use broken_rule::{BrokenRule, Parties};
 pub use detail::{Detail, MissingPermission, PermissionObstacle, VersionChange, deposed_key, filter_path};
 pub use finding::Finding;

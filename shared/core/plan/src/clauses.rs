@@ -10,6 +10,7 @@ use plangate_catalog::terms::{Clauses, Fault, Relation, Term, Test, ValuePath};
 use self::values::{entered, from_number, number, values_at};
 use crate::display::quoted;
 use crate::document::HOLE_BRACKETS;
+use crate::network::AddressRange;
 use crate::value::Value;
 
 /// For each clause, the values that make it hold.
@@ -22,7 +23,7 @@ impl<'v> Subject<'v> for Value<'v> {
     }
 }
 
-/// What clauses are about. An implementation says where its values are, with the first four methods.
+/// What clauses are about. An implementation says where its values are, with the first five methods.
 pub trait Subject<'v>: Sized {
     /// The resource or block in which a path starts.
     fn start(&self, path: &ValuePath) -> &Value<'v>;
@@ -39,6 +40,11 @@ pub trait Subject<'v>: Sized {
 
     /// Whether a key policy lets nobody change it.
     fn locks_key(&self, _policy: &str) -> Option<bool> {
+        None
+    }
+
+    /// Whether the configuration gives an attribute its value.
+    fn is_written(&self, _attribute: &str) -> Option<bool> {
         None
     }
 
@@ -92,10 +98,13 @@ pub trait Subject<'v>: Sized {
                 };
                 all.iter().try_fold(0.0, |longest, one| Some(length(one)?.max(longest)))
             }),
-            Term::Product(factors) => {
-                let factors: Option<Vec<_>> =
-                    factors.iter().map(|factor| self.term(factor).into_iter().next()).collect();
-                factors.map_or_else(Vec::new, |all| total(all, &|all| all.iter().map(number).product()))
+            Term::Product(terms) | Term::Difference(terms) => {
+                let operands: Option<Vec<_>> = terms.iter().map(|one| self.term(one).into_iter().next()).collect();
+                let combine =
+                    |left: f64, right| if matches!(term, Term::Product(_)) { left * right } else { left - right };
+                let result =
+                    |all: &[Value<'v>]| all.iter().map(number).reduce(|left, right| Some(combine(left?, right?)))?;
+                operands.map_or_else(Vec::new, |all| total(all, &result))
             }
         }
     }
@@ -126,6 +135,7 @@ pub trait Subject<'v>: Sized {
                 };
                 Some(content(values)? != content(&former.term(term))?)
             }
+            Test::Written(path) => self.is_written(path.attribute(None)),
             _ => any_value(test),
         }
     }
@@ -139,7 +149,7 @@ pub trait Subject<'v>: Sized {
             Test::Not(test) | Test::None(test) => self.passes(value, test).map(|passes| !passes),
             Test::All(tests) => all(tests.iter().map(|test| self.passes(value, test))),
             Test::Any(tests) => any(tests.iter().map(|test| self.passes(value, test))),
-            Test::Changed | Test::Repeated => None,
+            Test::Changed | Test::Repeated | Test::Written(_) => None,
             Test::OneOf(_) | Test::Matches(_) if matches!(value, Value::Object(_)) => Some(false),
             Test::OneOf(words) => value.word().map(|own| words.iter().any(|word| word == own)),
             Test::Steps([first, last, step]) => {
@@ -169,6 +179,10 @@ pub trait Subject<'v>: Sized {
             }
             Test::Fault(Fault::Cron) => Some(schedules::is_refused(value.word()?)),
             Test::Fault(Fault::CronOptionalYear) => Some(schedules::is_refused(&schedules::with_year(value.word()?))),
+            Test::Fault(Fault::AddressRange) => {
+                let text = value.word()?;
+                Some(!text.contains('/') || AddressRange::parse(text).is_none_or(|range| range.is_everything()))
+            }
             Test::Fault(Fault::KeyLockout) => self.locks_key(value.text_with_holes()?),
         }
     }
@@ -176,7 +190,8 @@ pub trait Subject<'v>: Sized {
 
 fn is_about_all(test: &Test) -> bool {
     match test {
-        Test::Unset | Test::None(_) | Test::Changed | Test::Repeated => true,
+        Test::Unset | Test::None(_) | Test::Changed | Test::Repeated | Test::Written(_) => true,
+        Test::Any(tests) => tests.iter().all(is_about_all),
         Test::Not(test) => is_about_all(test),
         _ => false,
     }

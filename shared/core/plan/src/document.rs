@@ -16,6 +16,7 @@ mod flows;
 pub mod forgetting;
 mod former_secrets;
 mod inputs;
+mod lookups;
 mod marking;
 mod new_attributes;
 mod origin;
@@ -47,9 +48,10 @@ pub(crate) use details::is_keyword;
 pub use details::{Import, RowDetails};
 pub(crate) use facts::GuardFacts;
 pub use facts::PROGRAMS_SECTION;
-pub use flows::{FLOWS_SECTION, Flows, ProviderInput, VolatileArgument};
+pub use flows::{Dependencies, FLOWS_SECTION, Flows, ProviderInput, VolatileArgument};
 pub use former_secrets::{FORMER_SECTION, FormerSecrets, RemoteOutputs};
 pub use inputs::{INPUTS_SECTION, Input, InputGraph, InputStep, PROVISIONER_ARGUMENT};
+pub use lookups::{Answer, Answers, LOOKUPS_SECTION, Lookup, Question, REGION_FACT};
 pub use new_attributes::{NEW_ATTRIBUTES_SECTION, NewAttributes};
 pub use origin::{ORIGIN_SECTION, PlanOrigin};
 pub use origin::{ReadOrigin, Variable};
@@ -287,6 +289,12 @@ impl<'a> PlanDocument<'a> {
     /// The fields that a projection is made of.
     pub const fn planned(&self) -> &PlannedChanges<'a> {
         &self.planned
+    }
+
+    /// Iterates over the addresses of the AWS resources that change.
+    pub fn changed_in_aws(&self) -> impl Iterator<Item = &str> {
+        let rows = self.planned().rows.iter().filter(|row| row.kind.starts_with("aws_") && !row.is_unchanged());
+        rows.map(|row| &*row.address)
     }
 
     /// What else the apply does.

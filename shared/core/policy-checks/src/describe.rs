@@ -19,7 +19,7 @@ use crate::revisions::reads_as_revision;
 use crate::sentence::{Sentence, say};
 use crate::sides::Change;
 use crate::subject::Resource;
-use crate::{access, breakage, frozen_values, harm, hidden_denials, permissions};
+use crate::{access, breakage, frozen_values, harm, hidden_denials, permissions, references};
 
 const PLAN_ROLE_REMEDY: &str = "Name the apply role or your administrators instead of `aws_caller_identity`";
 const EKS: &str = " (EKS module: `enable_cluster_creator_admin_permissions = false`, `access_entries`, \
@@ -158,6 +158,9 @@ impl<'d> Describer<'d> {
             (_, Some(Detail::UsedBy(_) | Detail::WritesMetricOf(_)), _) => None,
             (FindingCode::PlanRoleGranted, ..) => Some(self.of_plan_role()),
             (_, _, None) => None,
+            (_, Some(Detail::Reference(broken)), Some(resource)) => {
+                references::describe(broken, self.index?.without_predictions(resource)?)
+            }
             (_, Some(Detail::UsedElsewhere(count)), _) => {
                 let users = other_workspaces_use(*count);
                 Some(Description::ungraded(say!("used-elsewhere", "{users} {OBJECT}", users, OBJECT)))

@@ -11,9 +11,11 @@ use crate::access::{StepBudget, over_budget};
 use crate::describe::Descriptions;
 use crate::hidden_values::{self, HiddenValues};
 use crate::rating::{RatedConsequences, Rater};
+use crate::references::OutsideObject;
 use crate::selection::Found;
 use crate::{
-    Checks, Eligible, GuardContext, Outcome, Pass, RuleEngine, approvals, check_document, custom_rules, forbid, ranking,
+    Checks, Eligible, GuardContext, Outcome, Pass, RuleEngine, SideResults, approvals, check_document, custom_rules,
+    forbid, ranking,
 };
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -40,6 +42,7 @@ pub(crate) struct Evaluated {
     pub(crate) descriptions: Descriptions,
     pub(crate) hidden: HiddenValues,
     pub(crate) credentials: Vec<PlainCredential>,
+    pub(crate) relies_on: Vec<OutsideObject>,
     /// `None` if the policy is invalid.
     pub(crate) redactions: Option<RedactionPolicy>,
 }
@@ -55,14 +58,14 @@ impl<'e> Evaluation<'e> {
             findings.push(Finding::plan(FindingCode::ManagesGate));
         }
 
-        let mut caller_grants = Vec::new();
+        let mut results = SideResults::default();
         let mut credentials = Vec::new();
         let mut hidden = HiddenValues::default();
         match self.document {
             Ok(document) => {
                 let pass = Pass { document, projection, policy, redactions, context };
                 let checked = StepBudget::run(|budget| check_document(Checks::All, pass, budget, &mut findings));
-                caller_grants = checked.found;
+                results = checked.found;
                 credentials = plain_credentials(document, redactions);
                 findings.extend(credentials.iter().cloned().map(hidden_values::to_finding));
                 if checked.is_over_budget {
@@ -96,9 +99,9 @@ impl<'e> Evaluation<'e> {
         if self.purpose == Purpose::Gate
             && let Outcome::Ineligible { forbid, .. } = &mut outcome
         {
-            forbid.splice(..0, forbid::of_caller_grants(policy, &caller_grants, projection));
+            forbid.splice(..0, forbid::of_caller_grants(policy, &results.caller_grants, projection));
         }
-        Evaluated { outcome, descriptions, hidden, credentials, redactions: withheld }
+        Evaluated { outcome, descriptions, hidden, credentials, relies_on: results.relies_on, redactions: withheld }
     }
 
     fn rows(&self) -> &'e [Row<'e>] {

@@ -78,6 +78,11 @@ impl<'v, 'a> WorkspaceIndex<'v, 'a> {
         self.subjects.get(subject)
     }
 
+    /// One of its resources as the redacted plan has it, without predictions.
+    pub(crate) fn without_predictions(&self, resource: &Resource<'a>) -> Option<&'v Resource<'a>> {
+        self.unpredicted.resources.get(self.plan.resources.element_offset(resource)?)
+    }
+
     /// The object in use, which is what a reference means.
     pub fn in_use(&self, address: &str) -> Option<&'v Resource<'a>> {
         self.subjects.in_use(address)

@@ -17,6 +17,7 @@ use crate::evaluation::{Evaluated, Evaluation, Purpose};
 use crate::index::IndexSupplement;
 use crate::predictions::{EvaluatedPlan, PredictedPlan};
 use crate::prices::Prices;
+use crate::references::OutsideObject;
 use crate::unset_values::ConfigurationGaps;
 use crate::{Descriptions, GuardContext, HiddenValues, Outcome, RuleEngine};
 
@@ -61,6 +62,8 @@ pub struct Assessment {
     pub predicted: PredictedPlan,
     /// The unchanged resources, and what else gives findings their names.
     pub supplement: IndexSupplement,
+    /// What the changes name outside their workspace.
+    pub relies_on: Vec<OutsideObject>,
     /// `None` without a price file.
     pub cost: Option<CostEstimate>,
 }
@@ -102,7 +105,7 @@ pub fn judge_offline(
 
 fn assess(evaluation: &Evaluation<'_>) -> (Outcome, Assessment) {
     let Evaluation { policy, context, .. } = *evaluation;
-    let Evaluated { outcome, descriptions, hidden, credentials, redactions } = evaluation.run();
+    let Evaluated { outcome, descriptions, hidden, credentials, relies_on, redactions } = evaluation.run();
     let mut assessment = Assessment {
         findings: outcome.findings().to_vec(),
         forbid: outcome.forbid().to_vec(),
@@ -110,6 +113,7 @@ fn assess(evaluation: &Evaluation<'_>) -> (Outcome, Assessment) {
         limits: Some(policy.limits()),
         account: context.account.clone(),
         hidden,
+        relies_on,
         ..Assessment::default()
     };
     // Without the policy's redactions, nothing more may be read from the plan.

@@ -40,6 +40,7 @@ mod ranking;
 mod rating;
 pub mod recurring;
 mod reference_types;
+pub mod references;
 pub mod refreshed;
 mod resolved_policies;
 pub mod revisions;
@@ -69,6 +70,7 @@ use plangate_secrets::RedactionPolicy;
 
 use crate::access::StepBudget;
 use crate::evaluation::{Evaluation, Purpose};
+use crate::references::OutsideObject;
 use crate::resolved_policies::ResolvedPolicies;
 use crate::selection::Found;
 use crate::workspace::Workspace;
@@ -226,13 +228,21 @@ impl PolicyChecks {
     }
 }
 
-/// Adds the findings of the built-in checks that read the plan. Returns the rows that newly grant access to its caller.
+/// What a pass finds besides findings.
+#[derive(Default)]
+struct SideResults<'p> {
+    /// The rows that newly grant access to the plan's caller.
+    caller_grants: Vec<&'p Row<'p>>,
+    relies_on: Vec<OutsideObject>,
+}
+
+/// Adds the findings of the built-in checks that read the plan.
 fn check_document<'p>(
     checks: Checks<'_>,
     pass: Pass<'p>,
     budget: &StepBudget,
     findings: &mut Vec<Finding>,
-) -> Vec<&'p Row<'p>> {
+) -> SideResults<'p> {
     let Pass { document, projection, policy, redactions, context } = pass;
     let mut rows: Vec<_> = document.planned().rows.iter().collect();
     if let Checks::OfValues(is_selected) = checks {
@@ -255,7 +265,8 @@ fn check_document<'p>(
     frozen_values::check(document, findings);
     hidden_denials::check(document, findings);
 
-    let Some(workspace) = workspace else { return caller_grants };
+    let mut results = SideResults { caller_grants, relies_on: Vec::new() };
+    let Some(workspace) = workspace else { return results };
     // Losses are compared across all resources, and depend on the findings before them, but arise only at those that give access.
     if matches!(checks, Checks::All) || rows.iter().any(|row| access::losses::gives_access(&row.kind)) {
         objects::check_workspace(&workspace, context.workspace_account.as_deref(), findings);
@@ -272,11 +283,13 @@ fn check_document<'p>(
             users::check(&workspace, &disabled, findings);
         }
         breakage::check(&workspace, policy, budget, findings);
+        results.relies_on =
+            references::check(&workspace, context.workspace_account.as_deref(), &context.earlier, findings);
         if let Some(limit) = policy.max_monthly_increase {
             cost::check(workspace, context.prices.as_deref(), limit, findings);
         }
     }
-    caller_grants
+    results
 }
 
 impl Outcome {

@@ -25,7 +25,7 @@ use crate::objects::names::Namer;
 use crate::subject::Subjects;
 use crate::workspace::Workspace;
 
-pub(crate) use names::arn_of_namesake;
+pub(crate) use names::{arn_of_namesake, collision};
 pub(crate) use remains::is_deletion_skipped;
 pub use remains::{Remains, remains};
 pub(super) use sentences::Sentences;

@@ -13,6 +13,7 @@ use plangate_plan::value::Value;
 use plangate_policy::Policy;
 
 use crate::prices::Prices;
+use crate::references::EarlierChanges;
 
 /// What the guardrails need to know about a run in addition to its plan document and its policy. It comes from the
 /// records and the settings of the control plane, never from the proposer.
@@ -39,6 +40,8 @@ pub struct GuardContext {
     pub history_findings: Vec<Finding>,
     /// The digest of the providers' `exec` blocks in the last applied run.
     pub applied_exec_blocks: Option<Digest>,
+    /// What other workspaces apply first as a part of the same change.
+    pub earlier: EarlierChanges,
     /// The price file, if there is one.
     pub prices: Option<Arc<Prices>>,
 }

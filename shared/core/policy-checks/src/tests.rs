@@ -539,7 +539,7 @@ fn a_changed_table_changes_the_digest_of_the_rule_set() {
     let in_code = PolicyChecks::rules_in_code();
     assert_eq!(
         Digest::of(in_code.as_bytes()).to_string(),
-        "sha256:8860a03fe43b87bc06a62fbe52a0b4fb6b896408120229f86c6e6cf852555ece"
+        "sha256:727146b895fda42c981a222546b3fbd4d06b6e5b0641193a6a3ccfbe023d5770"
     );
 
     let rules = PolicyChecks::rule_set();

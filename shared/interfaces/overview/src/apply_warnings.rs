@@ -25,7 +25,15 @@ pub(crate) fn facts(run: &Run) -> Vec<Fact> {
         let text = format!("plangate cannot renew the token of {sources}, so a long apply can fail when it expires");
         Fact::new("credentials", text, Weight::Notice)
     });
-    [warnings.long_timeout.as_ref().map(time_limit), tokens, permissions].into_iter().flatten().collect()
+    let lookups = warnings.unanswered_lookups.map(|number| {
+        let text =
+            format!("not checked: {} of objects in AWS got no answer. The plan log says why", count(number, "lookup"));
+        Fact::new("lookups", text, Weight::Notice)
+    });
+    [warnings.long_timeout.as_ref().map(time_limit), tokens, permissions, lookups]
+        .into_iter()
+        .flatten()
+        .collect()
 }
 
 fn time_limit(timeout: &LongTimeout) -> Fact {

@@ -27,7 +27,7 @@ use crate::group::split;
 use crate::judgement::Judgement;
 use crate::model::Overview;
 use crate::notes::HOLDER_UNKNOWN;
-use crate::{apply_warnings, default_region, on_merge, plan_facts, readers, unchecked};
+use crate::{apply_warnings, default_region, on_merge, plan_facts, readers, relies_on, unchecked};
 
 /// How many of the people who can sign are named, and how many accounts.
 const NAMED: usize = 10;
@@ -62,6 +62,7 @@ pub fn facts(run: &Run, overview: Option<&Overview>, judgement: &Judgement, wait
     facts.extend(provenance(run, overview));
     facts.extend(on_merge::facts(run));
     facts.extend(overview.and_then(plan_facts::redactions));
+    facts.extend(relies_on::to_fact(&judgement.relies_on));
     facts.extend(accounts(run).into_iter().map(|fact| fact.with_kind(FactKind::Account)));
     facts.extend(default_region::to_fact(run));
     facts.extend(layers(run));

@@ -27,6 +27,10 @@ pub enum FactKind {
     Unchecked,
     /// Something that is good to know, and no part of the summary.
     Background,
+    /// The objects outside the workspace that the change names.
+    ReliesOn,
+    /// A language model guesses that a resource will fail.
+    ModelWarning,
     /// The workspaces that read the outputs.
     Readers,
     /// An entry of the policy's `forbid` matches, or may.
@@ -171,7 +175,7 @@ impl Fact {
     /// Whether it belongs to the summary, and so must not be folded away.
     pub fn needs_attention(&self) -> bool {
         match self.kind {
-            FactKind::Summary => false,
+            FactKind::Summary | FactKind::ReliesOn => false,
             FactKind::Background | FactKind::Readers => self.weight == Weight::Danger,
             FactKind::Comparison => self.weight != Weight::Plain,
             _ => self.weight != Weight::Plain || self.is_prose(),
@@ -184,6 +188,7 @@ impl Fact {
             self.kind,
             FactKind::Finding(_)
                 | FactKind::Summary
+                | FactKind::ReliesOn
                 | FactKind::Cost
                 | FactKind::Unchecked
                 | FactKind::Forbidden

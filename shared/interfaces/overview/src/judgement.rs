@@ -33,6 +33,7 @@ use crate::fact::Fact;
 use crate::findings::{Explanation, Finding, Judged, SourceLine, severities};
 use crate::model::Overview;
 use crate::plan_facts::PlanWarnings;
+use crate::relies_on;
 use crate::unchecked::UncheckedChange;
 use crate::verdict_line::VerdictLine;
 use crate::verdicts::{PlanVerdicts, Verdict, is_policy_document};
@@ -62,6 +63,9 @@ pub struct Judgement {
     /// `None` without a price file.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cost: Option<CostEstimate>,
+    /// The objects outside the workspace that the change names, in words.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub relies_on: String,
     /// The counts.
     pub verdict: VerdictLine,
     /// The findings, and the deletions that the policy allows. The most severe comes first.
@@ -101,6 +105,7 @@ impl Judgement {
             has_listed_texts: !expected.is_empty(),
             expected,
             cost: assessment.cost.clone(),
+            relies_on: relies_on::to_line(&assessment.relies_on),
             what_changes: WhatChanges::new(planned, &index, &records, &explanation.effects),
             ..Self::from_verdicts(&plan, &records, &explanation, &verdicts, &assessment.predicted)
         };

@@ -47,6 +47,7 @@ mod plan_facts;
 mod plan_summary;
 mod readers;
 mod redaction_notes;
+mod relies_on;
 mod replacement;
 mod resource;
 mod review_summary;

@@ -16,6 +16,7 @@ use crate::findings::{Explanation, Finding, Judged, KnownSeverity, SourceLine};
 use crate::judgement::Judgement;
 use crate::model::Overview;
 use crate::plan_facts;
+use crate::relies_on;
 use crate::verdicts::PlanVerdicts;
 use crate::what_changes::WhatChanges;
 
@@ -75,11 +76,13 @@ impl<'a> PlanSummary<'a> {
         let mut judgement = Judgement::from_overview(plan, &explanation, &all, &verdicts, &overview);
         judgement.what_changes = WhatChanges::new(planned, &index, records, &explanation.effects);
         judgement.cost.clone_from(&assessment.cost);
+        judgement.relies_on = relies_on::to_line(&assessment.relies_on);
         overview.unchecked = judgement.unchecked_addresses();
 
         let mut facts = judgement.warnings.unreviewable(true);
         facts.extend(judgement.warnings.instance_refresh());
         facts.extend(plan_facts::redactions(&overview));
+        facts.extend(relies_on::to_fact(&judgement.relies_on));
         let vague = explanation.vague;
         let unreviewable = BTreeMap::new();
         let mut summary = Self {

@@ -4,6 +4,7 @@ mod access;
 mod breakage;
 mod drift;
 mod network;
+mod references;
 mod settings;
 mod users;
 

@@ -53,6 +53,7 @@ pub async fn try_policy(
         account: Some(record.own_account().to_owned()),
         workspace_account: record.account().map(str::to_owned),
         is_run: true,
+        earlier: Box::pin(crate::workspaces::earlier_changes::of(context, &record, Some(&document))).await?,
         prices: crate::prices::load(context).await?,
         ..guard_context(pinned)
     };

@@ -131,6 +131,8 @@ fn without_outputs(
         commit: run.commit().filter(|_| phase == Phase::Plan).cloned(),
         options: run.options.clone(),
         skip_refresh: false,
+        withhold: Vec::new(),
+        public_values: Vec::new(),
         unsaved: run.unsaved_state.clone().filter(|_| phase == Phase::Plan && spec.beside.is_none()),
         providers: spec.providers.clone(),
         sources: run.sources.iter().map(|offer| source(offer, spec)).collect(),

@@ -7,7 +7,7 @@ use plangate_base::display::truncate;
 use plangate_base::types::Phase;
 use plangate_catalog::plan_needs;
 use plangate_plan::document::PlanDocument;
-use plangate_policy_checks::{permissions, timeouts};
+use plangate_policy_checks::{permissions, references, timeouts};
 use plangate_records::protocol::receipt::ShortLivedToken;
 use plangate_records::run::Run;
 use plangate_records::run::apply_warnings::{ApplyWarnings, LongTimeout};
@@ -57,6 +57,7 @@ pub(super) fn of_plan(run: &Run, document: &PlanDocument<'_>, view: Option<&Reda
 
     ApplyWarnings {
         permissions_unchecked: permissions::has_unchecked_role(document),
+        unanswered_lookups: Some(references::unanswered(document)).filter(|number| *number > 0),
         long_timeout: view.and_then(|view| long_timeout(view, limit)),
         expiring_tokens,
     }

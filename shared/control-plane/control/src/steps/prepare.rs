@@ -4,6 +4,7 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Phase;
+use plangate_policy::Policy;
 use plangate_records::audit::EventKind;
 use plangate_records::protocol::order::Roles;
 use plangate_records::run::lifecycle::Status;
@@ -35,7 +36,7 @@ const PLAN_ORDER_SECONDS: u32 = 2 * 3600;
 /// workspace is corrupt, or AWS does not answer.
 pub async fn prepare(context: &StepContext<'_>, run: &RunId) -> Result<TaskParameters, Error> {
     let StepContext { store, objects, now, .. } = *context;
-    let ordered = commit(store, run.as_str(), async || {
+    let (ordered, policy) = commit(store, run.as_str(), async || {
         let (store, mut row) = PrefetchedStore::load_run(store, run).await?;
         match row.run.status {
             // The run was canceled.
@@ -53,8 +54,9 @@ pub async fn prepare(context: &StepContext<'_>, run: &RunId) -> Result<TaskParam
         if !row.run.is_preview() && !lock.lock.held_by(run, row.run.fence) {
             return Err(Error::NotReady { status: row.run.status });
         }
-        if row.run.plan_order.is_some() {
-            return Ok(Attempt::Done(row.run));
+        if let Some(pinned) = row.run.pinned.as_ref().filter(|_| row.run.plan_order.is_some()) {
+            let policy = documents::pinned_policy(&store, &pinned.policy).await?;
+            return Ok(Attempt::Done((row.run, policy)));
         }
         let (etag, spec) = documents::workspace(&store, &workspace).await?;
         // The global freeze is read after the lock.
@@ -66,8 +68,8 @@ pub async fn prepare(context: &StepContext<'_>, run: &RunId) -> Result<TaskParam
         if row.run.keeps_hours() && apply_hours::are_over(&policy, now)? {
             return Err(Error::Frozen);
         }
-        let (policy, pin_policy) = documents::pin_policy(&store, &policy).await?;
-        let pinned = PinnedWorkspace { etag: etag.clone(), spec: spec.into(), policy };
+        let (digest, pin_policy) = documents::pin_policy(&store, &policy).await?;
+        let pinned = PinnedWorkspace { etag: etag.clone(), spec: spec.into(), policy: digest };
         row.run.updated_at = now;
         row.run.sources = outputs::offers(&store, objects, &workspace, &pinned.spec).await?;
         // The plan reads the state after this, so `intake` compares it with what is recorded now.
@@ -75,7 +77,7 @@ pub async fn prepare(context: &StepContext<'_>, run: &RunId) -> Result<TaskParam
         row.run.state_revision = Some(tracker.revision);
         row.run.recorded_state = tracker.expected().map(|expected| Box::new(expected.state.clone()));
         row.run.unsaved_state = unsaved_to_check(&store, &tracker).await?.map(Box::new);
-        let order = Digest::of(&plan_order(context, &row.run, &pinned, now).await?);
+        let order = Digest::of(&plan_order(context, &row.run, &pinned, &policy, now).await?);
         let roles = Roles { plan: pinned.spec.plan_role.clone(), apply: pinned.spec.apply_role.clone() };
         row.run.pinned = Some(pinned);
         row.run.plan_order = Some(order);
@@ -85,19 +87,20 @@ pub async fn prepare(context: &StepContext<'_>, run: &RunId) -> Result<TaskParam
         let mut writes = row.put_with_event(&store, now, &Actor::gate("prepare"), event).await?;
         writes.push(lock.check());
         writes.extend(pin_policy);
-        Ok(Attempt::Write(writes, row.run))
+        Ok(Attempt::Write(writes, (row.run, policy)))
     })
     .await?;
-    put_plan_order(context, &ordered).await
+    put_plan_order(context, &ordered, &policy).await
 }
 
 /// Writes the plan order of a run. A repeated call writes the same bytes.
-async fn put_plan_order(context: &StepContext<'_>, run: &Run) -> Result<TaskParameters, Error> {
+async fn put_plan_order(context: &StepContext<'_>, run: &Run, policy: &Policy) -> Result<TaskParameters, Error> {
     let invalid = |error: &str| Error::RecordInvalid { what: "a work order for a plan", error: error.to_owned() };
     let (Some(pinned), Some(digest), Some(at)) = (&run.pinned, run.plan_order, run.plan_ordered_at) else {
         return Err(invalid("part of it is missing from the run's record"));
     };
-    orders::put(context.objects, run, Phase::Plan, &digest, &plan_order(context, run, pinned, at).await?).await?;
+    orders::put(context.objects, run, Phase::Plan, &digest, &plan_order(context, run, pinned, policy, at).await?)
+        .await?;
     Ok(TaskParameters::of(run, &pinned.spec, Phase::Plan))
 }
 
@@ -105,10 +108,13 @@ async fn plan_order(
     context: &StepContext<'_>,
     run: &Run,
     pinned: &PinnedWorkspace,
+    policy: &Policy,
     at: Timestamp,
 ) -> Result<Vec<u8>, Error> {
     let expires_at = at.plus_seconds(PLAN_ORDER_SECONDS);
     let mut order = orders::unapproved(context.objects, run, pinned, Phase::Plan, at, expires_at).await?;
+    order.withhold.clone_from(&policy.withhold);
+    order.public_values.clone_from(&policy.public_values);
     if let Some(approved) = run.checked_run() {
         order.skip_refresh = RunRow::load(context.store, approved).await?.run.has_skipped_refresh();
     }

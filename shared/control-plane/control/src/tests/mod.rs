@@ -20,6 +20,7 @@ mod judgements;
 mod layer;
 mod limits;
 mod logs;
+mod lookups;
 mod metered;
 mod migration;
 mod owned_objects;

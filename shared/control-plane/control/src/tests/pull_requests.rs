@@ -395,7 +395,7 @@ async fn people_cancel_their_own_runs_in_a_pull_request() {
 
 // -- reports ---------------------------------------------------------------------------------------------------------
 
-fn report(workspaces: Vec<(WorkspaceId, ReportedResult)>) -> PullRequestReport {
+pub(super) fn report(workspaces: Vec<(WorkspaceId, ReportedResult)>) -> PullRequestReport {
     let one = |(workspace, result)| ReportedWorkspace {
         workspace,
         folder: "environments/test".to_owned(),

@@ -51,6 +51,9 @@ aws_api_gateway_domain_name:
       text: it gets an endpoint on the internet}
     - {id: no-client-certificate, reason: made-public, was: {mutual_tls_authentication.truststore_uri: set},
       if: {mutual_tls_authentication.truststore_uri: unset}, text: 'without `mutual_tls_authentication`, callers need no client certificate'}
+  refers:
+    - {to: regional_certificate_arn, kinds: [certificate], same_region: true}
+    - {to: certificate_arn, kinds: [certificate]}
 
 aws_api_gateway_domain_name_access_association: {access: grant}
 
@@ -72,6 +75,8 @@ aws_api_gateway_integration:
   needs:
     - {id: function, if: {credentials: unset}, service: apigateway.amazonaws.com, to: uri>aws_lambda_function.arn, type: aws_lambda_function,
       actions: [lambda:InvokeFunction], verb: invoke}
+  refers:
+    - {to: http_method, kinds: [api-method], with: [resource_id]}
 
 aws_api_gateway_integration_response:
   name: {scope: region, attributes: [rest_api_id, resource_id, http_method, status_code], second_creation: overwrites}
@@ -90,6 +95,8 @@ aws_api_gateway_method:
 aws_api_gateway_method_response:
   name: {scope: region, attributes: [rest_api_id, resource_id, http_method, status_code], second_creation: either}
   access: none
+  refers:
+    - {to: http_method, kinds: [api-method], with: [resource_id]}
 
 aws_api_gateway_method_settings:
   name: {scope: region, attributes: [rest_api_id, stage_name, method_path], second_creation: overwrites}
@@ -133,6 +140,8 @@ aws_api_gateway_stage:
     - {may_be: public, text: "Publishes an API[ as stage {stage_name}]"}
   constraints:
     - {id: log-format, if: {access_log_settings.format: {not: {matches: '(?i)requestId'}}}, text: "the `format` of the access log must have $context.requestId"}
+  refers:
+    - {to: access_log_settings.destination_arn, kinds: [log-group], needed: perhaps}
 
 aws_api_gateway_usage_plan:
   access: grant

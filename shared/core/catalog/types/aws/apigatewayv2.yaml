@@ -41,6 +41,8 @@ aws_apigatewayv2_domain_name:
   constraints:
     - {id: no-client-certificate, reason: made-public, was: {mutual_tls_authentication.truststore_uri: set},
       if: {mutual_tls_authentication.truststore_uri: unset}, text: 'without `mutual_tls_authentication`, callers need no client certificate'}
+  refers:
+    - {to: domain_name_configuration.certificate_arn, kinds: [certificate], same_region: true}
 
 aws_apigatewayv2_integration:
   access: grant
@@ -80,6 +82,8 @@ aws_apigatewayv2_stage:
     - {may_be: public, text: "Publishes an API[ as stage {name}]"}
   constraints:
     - {id: log-format, if: {access_log_settings.format: {not: {matches: '(?i)requestId'}}}, text: "the `format` of the access log must have $context.requestId"}
+  refers:
+    - {to: access_log_settings.destination_arn, kinds: [log-group], needed: perhaps}
 
 aws_apigatewayv2_vpc_link:
   access: grant

@@ -28,6 +28,10 @@ aws_autoscaling_group:
     - {attributes: [desired_capacity], sent_with: [desired_capacity_type, min_size], derived: [predicted_capacity, warm_pool_size]}
     - {attributes: [min_size]}
     - {attributes: [max_size]}
+  refers:
+    - {to: vpc_zone_identifier, kinds: [subnet]}
+    - {to: target_group_arns, kinds: [target-group], same_region: true}
+    - {to: launch_template.id, kinds: [launch-template]}
 
 aws_autoscaling_group_tag:
   access: none

@@ -46,6 +46,12 @@ aws_cloudfront_distribution:
       text: "an S3 website answers no HTTPS, so its `origin` must be http-only"}
     - {id: origin-timeout, if: {origin.custom_origin_config.origin_read_timeout: {above: 120}}, severity: medium,
       text: "an `origin_read_timeout` above 120 seconds needs a higher quota"}
+  refers:
+    - {to: viewer_certificate.acm_certificate_arn, kinds: [certificate]}
+    - {to: web_acl_id, kinds: [web-acl]}
+    - {to: logging_config.bucket, kinds: [bucket]}
+    - {to: default_cache_behavior.lambda_function_association.lambda_arn, kinds: [function]}
+    - {to: ordered_cache_behavior.lambda_function_association.lambda_arn, kinds: [function]}
 
 aws_cloudfront_distribution_tenant: {access: exposes, keeps_manual_approval: true}
 aws_cloudfront_field_level_encryption_config: {access: none}

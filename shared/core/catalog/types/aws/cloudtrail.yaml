@@ -13,6 +13,11 @@ aws_cloudtrail:
       verb: write to}
     - {id: key, service: cloudtrail.amazonaws.com, to: kms_key_id, type: aws_kms_key, actions: [kms:GenerateDataKey], verb: encrypt with}
   sends: {what: the audit trail, to: [cloud_watch_logs_group_arn, sns_topic_name]}
+  refers:
+    - {to: s3_bucket_name, kinds: [bucket]}
+    - {to: cloud_watch_logs_group_arn, kinds: [log-group], same_region: true}
+    - {to: cloud_watch_logs_role_arn, kinds: [role]}
+    - {to: kms_key_id, kinds: [key]}
 
 aws_cloudtrail_event_data_store:
   name: {scope: region, attributes: [name], second_creation: fails}

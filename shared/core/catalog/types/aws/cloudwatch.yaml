@@ -49,6 +49,10 @@ aws_cloudwatch_metric_alarm:
     - {id: query-id, if: {metric_query.id: {not: {matches: '^[a-z]\w*$'}}},
       text: "the `id` of a query must begin in lower case, and have only letters, digits and _"}
   sends: {what: notifications, to: [alarm_actions, insufficient_data_actions, ok_actions], only_with_account: true}
+  refers:
+    - {to: alarm_actions, kinds: [topic, function], same_region: true, needed: to-run}
+    - {to: ok_actions, kinds: [topic, function], same_region: true, needed: to-run}
+    - {to: insufficient_data_actions, kinds: [topic, function], same_region: true, needed: to-run}
 
 aws_cloudwatch_metric_stream:
   name: {scope: region, attributes: [name], second_creation: overwrites}

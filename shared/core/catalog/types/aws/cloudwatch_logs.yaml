@@ -58,6 +58,8 @@ aws_cloudwatch_log_group:
     - {id: key, service: logs.amazonaws.com, to: kms_key_id, type: aws_kms_key, actions: [kms:GenerateDataKey*], verb: use}
   constraints:
     - {id: tag-value, if: {tags_all.*: {matches: '[,;&()''"!?#%<>*]'}}, text: "the value of a tag can have only letters, digits, spaces and _.:/=+-@"}
+  refers:
+    - {to: kms_key_id, kinds: [key], same_region: true}
 
 aws_cloudwatch_log_index_policy:
   name: {scope: region, attributes: [log_group_name], second_creation: overwrites}
@@ -73,6 +75,8 @@ aws_cloudwatch_log_metric_filter:
       text: "a metric with `dimensions` takes no `default_value`"}
     - {id: word-as-operator, if: {pattern: {matches: '(?i)^\s*\{([^"%]|"[^"]*"|%[^%]*%)*[^=\s]\s+(like|and|or|contains)\s'}},
       text: "a JSON `pattern` has only the operators =, !=, <, >, &&, || and IS"}
+  refers:
+    - {to: log_group_name, kinds: [log-group]}
 
 aws_cloudwatch_log_resource_policy:
   name: {scope: region, attributes: [policy_name, resource_arn], defaults: {policy_name: "", resource_arn: ""}, second_creation: overwrites}
@@ -86,6 +90,8 @@ aws_cloudwatch_log_stream:
   deletion:
     remains:
       - {data: lost, text: its events go with it}
+  refers:
+    - {to: log_group_name, kinds: [log-group]}
 
 aws_cloudwatch_log_subscription_filter:
   name: {scope: region, attributes: [log_group_name, name], second_creation: overwrites}
@@ -99,6 +105,10 @@ aws_cloudwatch_log_subscription_filter:
     - {id: no-role, was: {role_arn: unset}, if: {role_arn: unset, destination_arn: {all: [changed, {matches: '^arn:[^:]+:(firehose|kinesis):'}]}},
       text: "a stream as `destination_arn` needs a `role_arn`"}
   sends: {what: logs, to: [destination_arn]}
+  refers:
+    - {to: log_group_name, kinds: [log-group]}
+    - {to: destination_arn, kinds: [function, stream]}
+    - {to: role_arn, kinds: [role]}
 
 aws_cloudwatch_log_transformer:
   name: {scope: global, attributes: [log_group_arn], second_creation: overwrites}

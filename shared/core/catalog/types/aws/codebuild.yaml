@@ -16,6 +16,12 @@ aws_codebuild_project:
       by_name: true, actions: [ssm:GetParameters], verb: read}
     - {id: secret, each: environment.environment_variable, if: {type: SECRETS_MANAGER}, role: .service_role, to: value, type: aws_secretsmanager_secret,
       actions: [secretsmanager:GetSecretValue], verb: read}
+  refers:
+    - {to: service_role, kinds: [role]}
+    - {to: environment.image, kinds: [image-tag, image-digest], needed: to-run}
+    - {to: vpc_config.vpc_id, kinds: [vpc]}
+    - {to: vpc_config.subnets, kinds: [subnet]}
+    - {to: vpc_config.security_group_ids, kinds: [security-group]}
 
 aws_codebuild_report_group:
   name: {scope: region, attributes: [name], second_creation: fails}

@@ -67,6 +67,8 @@ aws_dynamodb_table:
   unsent:
     - {attributes: [read_capacity, write_capacity], sent_with: [billing_mode]}
     - {attributes: [global_secondary_index]}
+  refers:
+    - {to: server_side_encryption.kms_key_arn, kinds: [key], same_region: true}
 
 aws_dynamodb_table_export: {access: exposes}
 aws_dynamodb_table_item: {access: none}

@@ -79,6 +79,9 @@ aws_ebs_volume:
   constraints:
     - {id: disk-size, if: {type: [st1, sc1], size: {below: 125}}, text: "st1 and sc1 need a `size` of at least 125 GiB"}
     - {id: shrinks, was: {id: set}, if: {id: set, size: {below: was(size)}}, text: "`size` cannot shrink"}
+  refers:
+    - {to: kms_key_id, kinds: [key], same_region: true}
+    - {to: snapshot_id, kinds: [snapshot]}
 
 aws_ebs_volume_copy:
   access: none
@@ -237,6 +240,9 @@ aws_eip:
     - {id: public-address, reason: made-public, severity: medium, was: {instance: unset, network_interface: unset}, if: {instance: set},
       text: '`instance` gives an instance a public address'}
   readings: [private_dns]
+  refers:
+    - {to: instance, kinds: [instance]}
+    - {to: network_interface, kinds: [network-interface]}
 
 aws_eip_association:
   access: grant
@@ -267,6 +273,16 @@ aws_instance:
     - {id: disk-shrinks, was: {id: set}, if: {id: set, root_block_device.volume_size: {below: was(root_block_device.volume_size)}},
       text: "the `volume_size` of the root volume cannot shrink"}
   readings: [public_dns]
+  refers:
+    - {to: ami, kinds: [machine-image], fits: instance_type}
+    - {to: instance_type, kinds: [instance-type]}
+    - {to: subnet_id, kinds: [subnet]}
+    - {to: vpc_security_group_ids, kinds: [security-group]}
+    - {to: security_groups, kinds: [security-group]}
+    - {to: iam_instance_profile, kinds: [instance-profile]}
+    - {to: key_name, kinds: [key-pair]}
+    - {to: root_block_device.kms_key_id, kinds: [key], same_region: true}
+    - {to: launch_template.id, kinds: [launch-template]}
 
 aws_key_pair:
   name: {scope: region, attributes: [key_name], second_creation: fails}
@@ -278,6 +294,12 @@ aws_launch_configuration:
   name: {scope: region, attributes: [name], second_creation: fails}
   access: attributes
   deletion: {disposable: true}
+  refers:
+    - {to: image_id, kinds: [machine-image], fits: instance_type}
+    - {to: instance_type, kinds: [instance-type]}
+    - {to: iam_instance_profile, kinds: [instance-profile]}
+    - {to: key_name, kinds: [key-pair]}
+    - {to: security_groups, kinds: [security-group]}
 
 aws_launch_template:
   name: {scope: region, attributes: [name], second_creation: fails}
@@ -291,6 +313,17 @@ aws_launch_template:
   constraints:
     - {id: groups-twice, if: {count(network_interfaces): {above: 0}, vpc_security_group_ids: set}, severity: medium,
       text: "with `network_interfaces`, an instance cannot launch with `vpc_security_group_ids`", fix: "Move the groups into the interface."}
+  refers:
+    - {to: image_id, kinds: [machine-image], fits: instance_type, needed: to-run}
+    - {to: instance_type, kinds: [instance-type], needed: to-run}
+    - {to: key_name, kinds: [key-pair], needed: to-run}
+    - {to: vpc_security_group_ids, kinds: [security-group], needed: to-run}
+    - {to: network_interfaces.security_groups, kinds: [security-group], needed: to-run}
+    - {to: network_interfaces.subnet_id, kinds: [subnet], needed: to-run}
+    - {to: iam_instance_profile.name, kinds: [instance-profile], needed: to-run}
+    - {to: iam_instance_profile.arn, kinds: [instance-profile], needed: to-run}
+    - {to: block_device_mappings.ebs.kms_key_id, kinds: [key], same_region: true, needed: to-run}
+    - {to: block_device_mappings.ebs.snapshot_id, kinds: [snapshot], needed: to-run}
 
 aws_placement_group:
   name: {scope: region, attributes: [name], second_creation: fails}

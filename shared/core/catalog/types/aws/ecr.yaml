@@ -15,6 +15,8 @@ aws_ecr_lifecycle_policy:
     - {id: no-tags, each: policy.rules, if: {selection.tagStatus: tagged, selection.tagPrefixList: unset, selection.tagPatternList: unset},
       text: "a rule for tagged images needs a `tagPrefixList` or a `tagPatternList`"}
   routine_replacement: {of: release, keeps: repository}
+  refers:
+    - {to: repository, kinds: [repository]}
 
 aws_ecr_pull_through_cache_rule:
   name: {scope: region, attributes: [ecr_repository_prefix], second_creation: fails}
@@ -57,6 +59,8 @@ aws_ecr_repository:
       - {if: {force_delete: true}, data: lost, text: its images go with it}
       - {if: {force_delete: unset}, data: recoverable, text: "its images, because only an empty repository is deleted"}
   resource_policy: {set_by: [aws_ecr_repository_policy, repository]}
+  refers:
+    - {to: encryption_configuration.kms_key, kinds: [key], same_region: true}
 
 aws_ecr_repository_creation_template:
   name: {scope: region, attributes: [prefix], second_creation: fails}
@@ -75,3 +79,5 @@ aws_ecr_repository_policy:
   access_rules: {targets: [repository], attributes: {policy: {document: nothing}}, harmless: [registry_id]}
   # https://docs.aws.amazon.com/AmazonECR/latest/APIReference/API_SetRepositoryPolicy.html
   policy_size: {attribute: policy, max: 10240, unit: characters}
+  refers:
+    - {to: repository, kinds: [repository]}

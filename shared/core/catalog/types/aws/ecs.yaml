@@ -11,6 +11,9 @@ aws_ecs_cluster:
   id_repeats: arn
   results: {arn: "arn:{partition}:ecs:{region}:{account}:cluster/{name}"}
   access: attributes
+  refers:
+    - {to: configuration.execute_command_configuration.kms_key_id, kinds: [key], same_region: true, needed: to-run}
+    - {to: configuration.execute_command_configuration.log_configuration.cloud_watch_log_group_name, kinds: [log-group], needed: to-run}
 
 aws_ecs_cluster_capacity_providers:
   name: {scope: region, attributes: [cluster_name], second_creation: overwrites}
@@ -55,12 +58,23 @@ aws_ecs_service:
     - {id: fargate-daemon, if: {launch_type: FARGATE, scheduling_strategy: DAEMON}, text: "Fargate does not take the `scheduling_strategy` DAEMON"}
     - {id: no-room-to-deploy, if: {scheduling_strategy: REPLICA, deployment_controller.type: {none: {not: ECS}}, deployment_minimum_healthy_percent: 100,
       deployment_maximum_percent: 100}, text: "with both percentages at 100, no task can be replaced"}
+    # ECS rounds the maximum down, and the minimum up.
+    - {id: no-room-for-a-task, if: {scheduling_strategy: REPLICA, deployment_controller.type: {none: {not: ECS}}, desired_count: {above: 0},
+      desired_count * 100 - desired_count * deployment_minimum_healthy_percent: {below: 100},
+      desired_count * deployment_maximum_percent - desired_count * 100: {below: 100}, deployment_maximum_percent: {above: deployment_minimum_healthy_percent}},
+      text: "with this `desired_count`, the percentages leave no room to start or stop a task",
+      fix: "Raise `deployment_maximum_percent`, or lower `deployment_minimum_healthy_percent`."}
     - {id: tag-value, if: {tags_all.*: {matches: '[,;&()''"!?#%<>*]'}}, text: "the value of a tag can have only letters, digits, spaces and _.:/=+-@"}
     - {id: public-address-on-ec2, if: {launch_type: EC2, network_configuration.assign_public_ip: true}, text: "only Fargate takes `assign_public_ip`"}
   is_entry_point: true
   unsent:
     - {attributes: [desired_count]}
     - {attributes: [task_definition]}
+  refers:
+    - {to: cluster, kinds: [ecs-cluster], same_region: true}
+    - {to: load_balancer.target_group_arn, kinds: [target-group], same_region: true}
+    - {to: network_configuration.subnets, kinds: [subnet]}
+    - {to: network_configuration.security_groups, kinds: [security-group]}
 
 aws_ecs_tag:
   name: {scope: global, attributes: [resource_arn, key], second_creation: overwrites}
@@ -154,6 +168,15 @@ aws_ecs_task_definition:
     - {id: check-retries, if: {container_definitions.healthCheck.retries: {above: 10}}, text: "a `healthCheck` takes at most 10 `retries`"}
     - {id: check-start, if: {container_definitions.healthCheck.startPeriod: {above: 300}}, text: "a `healthCheck` takes a `startPeriod` of at most 300 seconds"}
   routine_replacement: {of: revision, keeps: family}
+  refers:
+    - {to: execution_role_arn, kinds: [role], needed: to-run}
+    - {to: task_role_arn, kinds: [role], needed: to-run}
+    - {to: container_definitions.image, kinds: [image-tag, image-digest], needed: to-run}
+    - {to: container_definitions.secrets.valueFrom, kinds: [parameter, secret], needed: to-run}
+    - {to: container_definitions.repositoryCredentials.credentialsParameter, kinds: [secret], needed: to-run}
+    - {to: container_definitions.logConfiguration.options.awslogs-group, kinds: [log-group], needed: to-run,
+      region: container_definitions.logConfiguration.options.awslogs-region, unless: {container_definitions.logConfiguration.options.awslogs-create-group: "true"}}
+    - {to: volume.efs_volume_configuration.file_system_id, kinds: [file-system], needed: to-run}
 
 aws_ecs_task_set:
   access: attributes

@@ -18,6 +18,8 @@ aws_efs_file_system:
     remains:
       - {data: unknown}
   readings: [size_in_bytes]
+  refers:
+    - {to: kms_key_id, kinds: [key], same_region: true}
 
 aws_efs_file_system_policy:
   name: {scope: global, attributes: [file_system_id], second_creation: overwrites}
@@ -32,6 +34,10 @@ aws_efs_mount_target:
   access: exposes
   access_sentences:
     - {may_be: public, text: "Makes a file system reachable in a subnet[, {subnet_id}]"}
+  refers:
+    - {to: file_system_id, kinds: [file-system]}
+    - {to: subnet_id, kinds: [subnet]}
+    - {to: security_groups, kinds: [security-group]}
 
 aws_efs_replication_configuration:
   name: {scope: global, attributes: [source_file_system_id], second_creation: either}

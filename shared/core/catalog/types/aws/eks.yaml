@@ -3,6 +3,9 @@ aws_eks_access_entry:
   access: grant
   access_sentences:
     - {may_be: any, text: "Gives[ {principal_arn}] access to <the cluster>[, in groups {kubernetes_groups}]"}
+  refers:
+    - {to: cluster_name, kinds: [eks-cluster]}
+    - {to: principal_arn, kinds: [role, user]}
 
 aws_eks_access_policy_association:
   name: {scope: region, attributes: [cluster_name, principal_arn, policy_arn], second_creation: overwrites}
@@ -13,6 +16,10 @@ aws_eks_addon:
   access: attributes
   harms:
     - {reason: service-stopped, subject: Capacity, change: set-zero, keys: [replicaCount]}
+  refers:
+    - {to: cluster_name, kinds: [eks-cluster]}
+    - {to: addon_version, kinds: [addon-version], with: [addon_name]}
+    - {to: service_account_role_arn, kinds: [role], needed: to-run}
 
 aws_eks_capability:
   name: {scope: region, attributes: [cluster_name, capability_name], second_creation: fails}
@@ -35,6 +42,11 @@ aws_eks_cluster:
       - {data: unknown}
   needs:
     - {id: role, service: eks.amazonaws.com, to: role_arn, type: aws_iam_role, actions: [sts:AssumeRole], verb: assume}
+  refers:
+    - {to: role_arn, kinds: [role]}
+    - {to: vpc_config.subnet_ids, kinds: [subnet]}
+    - {to: vpc_config.security_group_ids, kinds: [security-group]}
+    - {to: encryption_config.provider.key_arn, kinds: [key], same_region: true}
 
 aws_eks_fargate_profile:
   name: {scope: region, attributes: [cluster_name, fargate_profile_name], second_creation: fails}
@@ -58,6 +70,13 @@ aws_eks_node_group:
       text: "`instance_types` with Graviton need an `ami_type` for ARM"}
   unsent:
     - {attributes: [scaling_config]}
+  refers:
+    - {to: cluster_name, kinds: [eks-cluster]}
+    - {to: node_role_arn, kinds: [role]}
+    - {to: subnet_ids, kinds: [subnet]}
+    - {to: instance_types, kinds: [instance-type]}
+    - {to: launch_template.id, kinds: [launch-template]}
+    - {to: remote_access.ec2_ssh_key, kinds: [key-pair]}
 
 aws_eks_pod_identity_association:
   name: {scope: region, attributes: [cluster_name, namespace, service_account], second_creation: fails}

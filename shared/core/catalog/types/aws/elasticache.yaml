@@ -15,8 +15,14 @@ aws_elasticache_cluster:
       text: "the parameter group's `family` does not fit `engine_version`"}
     - {id: group-engine, if: {engine: [redis, valkey, memcached], parameter_group_name>aws_elasticache_parameter_group.family: {not: {starts: engine}}},
       text: "the parameter group's `family` does not fit `engine`"}
-    - {id: default-group-version, if: {engine_version: {not: changed}, parameter_group_name: {all: [{matches: '^default\.'}, {other_version: engine_version}]}},
+    - {id: default-group-version, if: {engine_version: {any: [{not: changed}, {written: parameter_group_name}]},
+      parameter_group_name: {all: [{matches: '^default\.'}, {other_version: engine_version}]}},
       text: "`parameter_group_name` does not fit `engine_version`"}
+  refers:
+    - {to: subnet_group_name, kinds: [cache-subnet-group]}
+    - {to: parameter_group_name, kinds: [cache-parameter-group]}
+    - {to: security_group_ids, kinds: [security-group]}
+    - {to: notification_topic_arn, kinds: [topic], same_region: true, needed: to-run}
 
 aws_elasticache_global_replication_group:
   access: none
@@ -43,9 +49,11 @@ aws_elasticache_replication_group:
       text: "the parameter group's `family` does not fit `engine_version`"}
     - {id: group-engine, if: {engine: [redis, valkey, memcached], parameter_group_name>aws_elasticache_parameter_group.family: {not: {starts: engine}}},
       text: "the parameter group's `family` does not fit `engine`"}
-    - {id: default-group-version, if: {engine_version: {not: changed}, parameter_group_name: {all: [{matches: '^default\.'}, {other_version: engine_version}]}},
+    - {id: default-group-version, if: {engine_version: {any: [{not: changed}, {written: parameter_group_name}]},
+      parameter_group_name: {all: [{matches: '^default\.'}, {other_version: engine_version}]}},
       text: "`parameter_group_name` does not fit `engine_version`"}
-    - {id: default-group-engine, if: {engine: {all: [valkey, {not: changed}]}, parameter_group_name: {matches: '^default\.redis'}},
+    - {id: default-group-engine, if: {engine: {all: [valkey, {any: [{not: changed}, {written: parameter_group_name}]}]},
+      parameter_group_name: {matches: '^default\.redis'}},
       text: "Valkey needs a `parameter_group_name` of its own engine"}
     - {id: shards-without-cluster-mode, if: {parameter_group_name: {matches: '^default\.(redis|valkey)[0-9.x]+$'}, num_node_groups: {above: 1}},
       text: "`num_node_groups` above 1 needs a parameter group with cluster mode"}
@@ -54,6 +62,12 @@ aws_elasticache_replication_group:
     - {id: no-token, reason: made-public, was: {user_group_ids: unset, auth_token_update_strategy: {none: DELETE}},
       if: {user_group_ids: unset, auth_token_update_strategy: DELETE},
       text: 'its token is deleted and it has no `user_group_ids`, so clients connect without authentication'}
+  refers:
+    - {to: subnet_group_name, kinds: [cache-subnet-group]}
+    - {to: parameter_group_name, kinds: [cache-parameter-group]}
+    - {to: security_group_ids, kinds: [security-group]}
+    - {to: kms_key_id, kinds: [key], same_region: true}
+    - {to: notification_topic_arn, kinds: [topic], same_region: true, needed: to-run}
 
 aws_elasticache_reserved_cache_node: {access: none}
 
@@ -71,6 +85,8 @@ aws_elasticache_serverless_cache:
 aws_elasticache_subnet_group:
   name: {scope: region, attributes: [name], ignore_case: [name], second_creation: fails}
   access: none
+  refers:
+    - {to: subnet_ids, kinds: [subnet]}
 
 aws_elasticache_user:
   name: {scope: region, attributes: [user_id], ignore_case: [user_id], second_creation: fails}

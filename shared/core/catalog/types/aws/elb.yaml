@@ -13,6 +13,11 @@ aws_elb:
     - {reason: safeguard-removed, subject: Redundancy, change: fewer, paths: [.availability_zones, .subnets]}
     - {reason: service-stopped, subject: Load balancing, change: fewer, paths: [.instances, .listener]}
   is_entry_point: true
+  refers:
+    - {to: subnets, kinds: [subnet]}
+    - {to: security_groups, kinds: [security-group]}
+    - {to: instances, kinds: [instance]}
+    - {to: listener.ssl_certificate_id, kinds: [certificate], same_region: true}
 
 aws_elb_attachment:
   name: {scope: region, attributes: [elb, instance], second_creation: overwrites}
@@ -44,6 +49,12 @@ aws_lb:
       access_logs.bucket>aws_s3_bucket_server_side_encryption_configuration.rule.apply_server_side_encryption_by_default.sse_algorithm: "aws:kms"},
       severity: medium, text: "the bucket of `access_logs` must be encrypted with S3's own keys"}
   is_entry_point: true
+  refers:
+    - {to: subnets, kinds: [subnet]}
+    - {to: subnet_mapping.subnet_id, kinds: [subnet]}
+    - {to: subnet_mapping.allocation_id, kinds: [address]}
+    - {to: security_groups, kinds: [security-group]}
+    - {to: access_logs.bucket, kinds: [bucket], same_region: true, unless: {access_logs.enabled: unset}}
 
 aws_lb_cookie_stickiness_policy: {access: none}
 
@@ -82,11 +93,19 @@ aws_lb_listener:
       text: '`on_unauthenticated_request` lets callers through who have not signed in'}
     - {id: no-token, reason: made-public, was: {default_action.type: jwt-validation}, if: {count(default_action.type): 1, default_action.type: forward},
       text: it forwards requests without validating a token}
+  refers:
+    - {to: load_balancer_arn, kinds: [load-balancer], same_region: true}
+    - {to: certificate_arn, kinds: [certificate], same_region: true}
+    - {to: default_action.target_group_arn, kinds: [target-group], same_region: true}
+    - {to: default_action.forward.target_group.arn, kinds: [target-group], same_region: true}
 
 aws_lb_listener_certificate:
   aliases: [aws_alb_listener_certificate]
   name: {scope: global, attributes: [listener_arn, certificate_arn], second_creation: overwrites}
   access: none
+  refers:
+    - {to: listener_arn, kinds: [listener], same_region: true}
+    - {to: certificate_arn, kinds: [certificate], same_region: true}
 
 aws_lb_listener_rule:
   aliases: [aws_alb_listener_rule]
@@ -106,6 +125,10 @@ aws_lb_listener_rule:
       if: {action.authenticate_cognito.on_unauthenticated_request: allow}, text: '`on_unauthenticated_request` lets callers through who have not signed in'}
     - {id: no-token, reason: made-public, was: {action.type: jwt-validation}, if: {count(action.type): 1, action.type: forward},
       text: it forwards requests without validating a token}
+  refers:
+    - {to: listener_arn, kinds: [listener], same_region: true}
+    - {to: action.target_group_arn, kinds: [target-group], same_region: true}
+    - {to: action.forward.target_group.arn, kinds: [target-group], same_region: true}
 
 aws_lb_ssl_negotiation_policy: {access: none}
 
@@ -123,6 +146,8 @@ aws_lb_target_group:
       text: "`stickiness` by cookie needs the protocol HTTP or HTTPS"}
     - {id: cookie-name, if: {stickiness.enabled: true, stickiness.type: app_cookie, stickiness.cookie_name: unset},
       text: "stickiness by app_cookie needs a `cookie_name`"}
+  refers:
+    - {to: vpc_id, kinds: [vpc]}
 
 aws_lb_target_group_attachment:
   aliases: [aws_alb_target_group_attachment]
@@ -139,6 +164,9 @@ aws_lb_target_group_attachment:
       who: target_id>aws_instance}
     - {id: function, service: elasticloadbalancing.amazonaws.com, source: target_group_arn>aws_lb_target_group.arn, to: target_id, type: aws_lambda_function,
       actions: [lambda:InvokeFunction], who: target_group_arn>aws_lb_target_group, verb: invoke}
+  refers:
+    - {to: target_group_arn, kinds: [target-group], same_region: true}
+    - {to: target_id, kinds: [instance]}
 
 aws_lb_trust_store:
   name: {scope: region, attributes: [name], second_creation: either}

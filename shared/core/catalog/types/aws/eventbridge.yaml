@@ -54,6 +54,9 @@ aws_cloudwatch_event_rule:
       text: "in `schedule_expression`, the unit is singular for 1, and plural otherwise"}
     - {id: pattern-value, if: {event_pattern: {matches: '^\{\s*"(source|detail-type)"\s*:\s*"|,\s*"(source|detail-type)"\s*:\s*"'}},
       text: "each value of `event_pattern` must be in a list"}
+  refers:
+    - {to: event_bus_name, kinds: [event-bus]}
+    - {to: role_arn, kinds: [role], needed: to-run}
 
 aws_cloudwatch_event_target:
   name: {scope: region, attributes: [rule, target_id, event_bus_name], defaults: {event_bus_name: default}, second_creation: overwrites}
@@ -97,3 +100,10 @@ aws_cloudwatch_event_target:
     - {id: topic-key-of-aws, if: {role_arn: unset, arn>aws_sns_topic.kms_master_key_id: alias/aws/sns},
       text: "EventBridge cannot publish to a topic with the key `alias/aws/sns`"}
   sends: {what: events, to: [arn, dead_letter_config]}
+  refers:
+    - {to: rule, kinds: [event-rule], with: [event_bus_name]}
+    - {to: arn, kinds: [function, queue, topic, stream, ecs-cluster, log-group, event-bus], needed: to-run}
+    - {to: role_arn, kinds: [role], needed: to-run}
+    - {to: dead_letter_config.arn, kinds: [queue], same_region: true, needed: to-run}
+    - {to: ecs_target.network_configuration.subnets, kinds: [subnet], needed: to-run}
+    - {to: ecs_target.network_configuration.security_groups, kinds: [security-group], needed: to-run}

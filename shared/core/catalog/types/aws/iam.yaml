@@ -37,12 +37,17 @@ aws_iam_group_policy:
   # https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_iam-quotas.html
   # The limit is for all inline policies of a group together, so smaller policies can fail too.
   policy_size: {attribute: policy, max: 5120, unit: characters}
+  refers:
+    - {to: group, kinds: [user-group]}
 
 aws_iam_group_policy_attachment:
   name: {scope: account, attributes: [group, policy_arn], ignore_case: [group], second_creation: overwrites}
   # The plan does not contain the attached policy, which may allow or deny.
   access: either
   access_rules: {targets: [group, policy_arn]}
+  refers:
+    - {to: group, kinds: [user-group]}
+    - {to: policy_arn, kinds: [policy]}
 
 aws_iam_group_policy_attachments_exclusive:
   name: {scope: account, attributes: [group_name], ignore_case: [group_name], second_creation: overwrites}
@@ -57,6 +62,8 @@ aws_iam_instance_profile:
     - {attribute: role, may_be: administrative, text: "<The instance profile> gives|give instances role {role}"}
   harms:
     - {reason: access-lost, subject: "{} loses|lose a role", change: emptied, paths: [.role]}
+  refers:
+    - {to: role, kinds: [role]}
 
 aws_iam_openid_connect_provider:
   name: {scope: account, attributes: [url], second_creation: fails}
@@ -118,6 +125,11 @@ aws_iam_policy:
 aws_iam_policy_attachment:
   access: either
   access_rules: {targets: [policy_arn, name], attributes: {groups: exact, roles: exact, users: exact}}
+  refers:
+    - {to: policy_arn, kinds: [policy]}
+    - {to: roles, kinds: [role]}
+    - {to: users, kinds: [user]}
+    - {to: groups, kinds: [user-group]}
 
 aws_iam_role:
   former_attributes: [role_last_used]
@@ -147,6 +159,9 @@ aws_iam_role:
       text: "a federated principal needs the `Action` sts:AssumeRoleWithWebIdentity or sts:AssumeRoleWithSAML"}
     - {id: tag-value, if: {tags_all.*: {matches: '[,;&()''"!?#%<>*]'}}, text: "the value of a tag can have only letters, digits, spaces and _.:/=+-@"}
   readings: [role_last_used]
+  refers:
+    - {to: managed_policy_arns, kinds: [policy]}
+    - {to: permissions_boundary, kinds: [policy]}
 
 aws_iam_role_policies_exclusive:
   name: {scope: account, attributes: [role_name], ignore_case: [role_name], second_creation: overwrites}
@@ -202,6 +217,8 @@ aws_iam_role_policy:
     - {id: secret-key, each: policy.Statement, if: {Effect: Allow, Action: "secretsmanager:GetSecretValue"}, role: .role,
       to: Resource>aws_secretsmanager_secret.kms_key_id, type: aws_kms_key, by_name: true, actions: [kms:Decrypt], who: .role>aws_iam_role,
       verb: decrypt a secret with, is_guess: true}
+  refers:
+    - {to: role, kinds: [role]}
 
 aws_iam_role_policy_attachment:
   name: {scope: account, attributes: [role, policy_arn], ignore_case: [role], second_creation: overwrites}
@@ -227,6 +244,9 @@ aws_iam_role_policy_attachment:
     - {id: secret-key, each: policy_arn>aws_iam_policy.policy.Statement, if: {Effect: Allow, Action: "secretsmanager:GetSecretValue"}, role: .role,
       to: Resource>aws_secretsmanager_secret.kms_key_id, type: aws_kms_key, by_name: true, actions: [kms:Decrypt], who: .role>aws_iam_role,
       verb: decrypt a secret with, is_guess: true}
+  refers:
+    - {to: role, kinds: [role]}
+    - {to: policy_arn, kinds: [policy]}
 
 aws_iam_role_policy_attachments_exclusive:
   name: {scope: account, attributes: [role_name], ignore_case: [role_name], second_creation: overwrites}
@@ -265,12 +285,17 @@ aws_iam_user:
   results: {arn: "arn:{partition}:iam::{account}:user{path}{name}", unique_id: "{generated}"}
   access: object
   access_rules: {targets: [name, path], attributes: {permissions_boundary: limit}, harmless: [force_destroy]}
+  refers:
+    - {to: permissions_boundary, kinds: [policy]}
 
 aws_iam_user_group_membership:
   access: either
   access_rules: {targets: [user], attributes: {groups: exact}}
   access_sentences:
     - {may_be: any, text: "Adds a user[ {user}] to groups[~: {groups}]"}
+  refers:
+    - {to: user, kinds: [user]}
+    - {to: groups, kinds: [user-group]}
 
 aws_iam_user_login_profile:
   name: {scope: account, attributes: [user], ignore_case: [user], second_creation: fails}
@@ -291,12 +316,17 @@ aws_iam_user_policy:
   # https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_iam-quotas.html
   # The limit is for all inline policies of a user together, so smaller policies can fail too.
   policy_size: {attribute: policy, max: 2048, unit: characters}
+  refers:
+    - {to: user, kinds: [user]}
 
 aws_iam_user_policy_attachment:
   name: {scope: account, attributes: [user, policy_arn], ignore_case: [user], second_creation: overwrites}
   # The plan does not contain the attached policy, which may allow or deny.
   access: either
   access_rules: {targets: [user, policy_arn]}
+  refers:
+    - {to: user, kinds: [user]}
+    - {to: policy_arn, kinds: [policy]}
 
 aws_iam_user_policy_attachments_exclusive:
   name: {scope: account, attributes: [user_name], ignore_case: [user_name], second_creation: overwrites}

@@ -30,6 +30,8 @@ aws_kinesis_stream:
     remains:
       - {data: lost, text: its records go with it}
   resource_policy: {bypassed_by: [aws_kinesis_resource_policy, resource_arn]}
+  refers:
+    - {to: kms_key_id, kinds: [key], same_region: true}
 
 aws_kinesis_stream_consumer:
   name: {scope: global, attributes: [stream_arn, name], second_creation: fails}

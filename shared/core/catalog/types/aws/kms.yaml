@@ -2,6 +2,8 @@ aws_kms_alias:
   name: {scope: region, attributes: [name], second_creation: fails}
   results: {id: "{name}", arn: "arn:{partition}:kms:{region}:{account}:{name}"}
   access: none
+  refers:
+    - {to: target_key_id, kinds: [key], same_region: true}
 
 aws_kms_ciphertext: {access: none}
 aws_kms_custom_key_store: {access: attributes}
@@ -54,6 +56,8 @@ aws_kms_key_policy:
   constraints:
     - {id: lockout, if: {policy: {fault: key-lockout}}, text: "the `policy` lets nobody change it again",
       fix: "Allow kms:PutKeyPolicy to the account or to an administrator."}
+  refers:
+    - {to: key_id, kinds: [key], needed: perhaps}
 
 aws_kms_replica_external_key:
   access: attributes

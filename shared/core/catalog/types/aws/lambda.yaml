@@ -1,6 +1,8 @@
 aws_lambda_alias:
   name: {scope: region, attributes: [function_name, name], second_creation: fails}
   access: none
+  refers:
+    - {to: function_name, kinds: [function], same_region: true}
 
 aws_lambda_capacity_provider:
   name: {scope: region, attributes: [name], second_creation: either}
@@ -34,6 +36,11 @@ aws_lambda_event_source_mapping:
     - {id: queue-position, if: {event_source_arn: {matches: '^arn:[^:]+:sqs:'}, starting_position: set}, text: "a queue takes no `starting_position`"}
     - {id: stream-position, if: {event_source_arn: {matches: '^arn:[^:]+:(kinesis|dynamodb):'}, starting_position: unset},
       text: "a stream needs a `starting_position`"}
+  refers:
+    - {to: function_name, kinds: [function], same_region: true}
+    - {to: event_source_arn, kinds: [queue, stream, table], same_region: true}
+    - {to: destination_config.on_failure.destination_arn, kinds: [queue, topic, bucket]}
+    - {to: kms_key_arn, kinds: [key], same_region: true}
 
 aws_lambda_function:
   name: {scope: region, attributes: [function_name], second_creation: fails}
@@ -79,6 +86,17 @@ aws_lambda_function:
       sent_with: [architectures, filename, s3_bucket, s3_key, s3_object_version, source_code_hash, source_kms_key_arn]
       derived: [last_modified, qualified_arn, qualified_invoke_arn, signing_job_arn, signing_profile_version_arn, source_code_size, version]
     - {attributes: [reserved_concurrent_executions]}
+  refers:
+    - {to: role, kinds: [role]}
+    - {to: image_uri, kinds: [image-tag, image-digest], same_region: true}
+    - {to: s3_bucket, kinds: [bucket], same_region: true}
+    - {to: s3_key, kinds: [s3-object], with: [s3_bucket], unless: {s3_object_version: set}}
+    - {to: layers, kinds: [layer], same_region: true}
+    - {to: kms_key_arn, kinds: [key], same_region: true}
+    - {to: dead_letter_config.target_arn, kinds: [queue, topic], same_region: true}
+    - {to: vpc_config.subnet_ids, kinds: [subnet]}
+    - {to: vpc_config.security_group_ids, kinds: [security-group]}
+    - {to: logging_config.log_group, kinds: [log-group], needed: perhaps}
 
 aws_lambda_function_event_invoke_config:
   name: {scope: region, attributes: [function_name, qualifier], defaults: {qualifier: ""}, second_creation: overwrites}
@@ -104,6 +122,8 @@ aws_lambda_function_url:
     harmless: [function_arn, function_url, invoke_mode, url_id]
   access_sentences:
     - {attribute: authorization_type, if: {authorization_type: NONE}, grade: public, text: Anyone can call <the resource> without authentication}
+  refers:
+    - {to: function_name, kinds: [function], same_region: true}
 
 aws_lambda_invocation:
   access: none
@@ -114,6 +134,9 @@ aws_lambda_layer_version:
   access: none
   deletion: {skipped_by: skip_destroy, disposable: true}
   routine_replacement: {of: revision, keeps: layer_name}
+  refers:
+    - {to: s3_bucket, kinds: [bucket], same_region: true}
+    - {to: s3_key, kinds: [s3-object], with: [s3_bucket], unless: {s3_object_version: set}}
 
 aws_lambda_layer_version_permission:
   name: {scope: region, attributes: [layer_name, version_number, statement_id], second_creation: fails}
@@ -132,6 +155,8 @@ aws_lambda_permission:
     - {id: source-of-other-service, if: {principal: {matches: '^(s3|sns|events|apigateway)\.amazonaws'},
       source_arn: {matches: '^arn:[^:]+:(lambda|apigateway|iam):'}}, severity: medium, text: "this `source_arn` never matches a call of the principal"}
   routine_replacement: {of: release, keeps: function_name}
+  refers:
+    - {to: function_name, kinds: [function], same_region: true}
 
 aws_lambda_provisioned_concurrency_config:
   name: {scope: region, attributes: [function_name, qualifier], second_creation: overwrites}

@@ -47,7 +47,8 @@ aws_db_instance:
       {other_version: engine_version}]}}, text: "the parameter group does not fit `engine_version`"}
     - {id: group-engine, if: {engine: [postgres, mysql, mariadb], parameter_group_name>aws_db_parameter_group.family: {not: {starts: engine}}},
       text: "the parameter group's `family` does not fit `engine`"}
-    - {id: default-group-version, if: {engine_version: {not: changed}, parameter_group_name: {all: [{matches: '^default\.(postgres|mysql|mariadb)\d'},
+    - {id: default-group-version, if: {engine_version: {any: [{not: changed}, {written: parameter_group_name}]},
+      parameter_group_name: {all: [{matches: '^default\.(postgres|mysql|mariadb)\d'},
       {other_version: engine_version}]}}, text: "`parameter_group_name` does not fit `engine_version`"}
     - {id: storage-maximum, if: {max_allocated_storage: {all: [{above: 0}, {below: allocated_storage}]}},
       text: "`max_allocated_storage` cannot be below `allocated_storage`"}
@@ -73,6 +74,18 @@ aws_db_instance:
   needs:
     - {id: role, service: monitoring.rds.amazonaws.com, to: monitoring_role_arn, type: aws_iam_role, actions: [sts:AssumeRole], verb: assume}
   readings: [latest_restorable_time]
+  refers:
+    - {to: engine_version, kinds: [engine-version], with: [engine], unless: {snapshot_identifier: set}}
+    - {to: instance_class, kinds: [db-class], with: [engine]}
+    - {to: db_subnet_group_name, kinds: [db-subnet-group]}
+    - {to: parameter_group_name, kinds: [db-parameter-group]}
+    - {to: option_group_name, kinds: [db-option-group]}
+    - {to: vpc_security_group_ids, kinds: [security-group]}
+    - {to: kms_key_id, kinds: [key], same_region: true}
+    - {to: performance_insights_kms_key_id, kinds: [key], same_region: true}
+    - {to: master_user_secret_kms_key_id, kinds: [key], same_region: true}
+    - {to: monitoring_role_arn, kinds: [role]}
+    - {to: replicate_source_db, kinds: [db-instance]}
 
 aws_db_instance_automated_backups_replication:
   access: none
@@ -132,6 +145,8 @@ aws_db_snapshot_copy:
 aws_db_subnet_group:
   name: {scope: region, attributes: [name], ignore_case: [name], second_creation: fails}
   access: none
+  refers:
+    - {to: subnet_ids, kinds: [subnet]}
 
 aws_rds_certificate:
   name: {scope: region, attributes: [], second_creation: overwrites}
@@ -169,7 +184,8 @@ aws_rds_cluster:
       text: "the cluster parameter group's `family` does not fit `engine_version`"}
     - {id: group-engine, if: {engine: set, db_cluster_parameter_group_name>aws_rds_cluster_parameter_group.family: {not: {starts: engine}}},
       text: "the cluster parameter group's `family` does not fit `engine`"}
-    - {id: default-group-version, if: {engine_version: {not: changed}, db_cluster_parameter_group_name: {all: [{matches: '^default\.'},
+    - {id: default-group-version, if: {engine_version: {any: [{not: changed}, {written: db_cluster_parameter_group_name}]},
+      db_cluster_parameter_group_name: {all: [{matches: '^default\.'},
       {other_version: engine_version}]}}, text: "`db_cluster_parameter_group_name` does not fit `engine_version`"}
     - {id: aurora-storage, if: {engine: [aurora-mysql, aurora-postgresql], storage_type: [gp2, gp3, io1, io2]},
       text: "Aurora takes the `storage_type` aurora or aurora-iopt1"}
@@ -180,6 +196,13 @@ aws_rds_cluster:
     - {id: major-not-allowed, was: {id: set}, if: {id: set, engine: {matches: 'postgres|mysql'}, global_cluster_identifier: unset,
       allow_major_version_upgrade: unset, engine_version: {other_major: was(engine_version)}},
       text: "another major `engine_version` needs `allow_major_version_upgrade`"}
+  refers:
+    - {to: engine_version, kinds: [engine-version], with: [engine], unless: {snapshot_identifier: set}}
+    - {to: db_subnet_group_name, kinds: [db-subnet-group]}
+    - {to: db_cluster_parameter_group_name, kinds: [db-cluster-parameter-group]}
+    - {to: vpc_security_group_ids, kinds: [security-group]}
+    - {to: kms_key_id, kinds: [key], same_region: true}
+    - {to: master_user_secret_kms_key_id, kinds: [key], same_region: true}
 
 aws_rds_cluster_activity_stream: {access: exposes}
 
@@ -201,6 +224,13 @@ aws_rds_cluster_instance:
       text: "the parameter group's `family` does not fit the cluster's `engine_version`"}
     - {id: monitoring-role, was: {monitoring_interval: unset}, if: {monitoring_role_arn: unset, monitoring_interval: {above: 0}},
       text: "`monitoring_interval` needs a `monitoring_role_arn`"}
+  refers:
+    - {to: cluster_identifier, kinds: [db-cluster]}
+    - {to: instance_class, kinds: [db-class], with: [engine]}
+    - {to: db_subnet_group_name, kinds: [db-subnet-group]}
+    - {to: db_parameter_group_name, kinds: [db-parameter-group]}
+    - {to: monitoring_role_arn, kinds: [role]}
+    - {to: performance_insights_kms_key_id, kinds: [key], same_region: true}
 
 aws_rds_cluster_parameter_group:
   name: {scope: region, attributes: [name], ignore_case: [name], second_creation: fails}

@@ -47,6 +47,8 @@ aws_route53_record:
       fix: "Split it with \"\" between the pieces."}
     - {id: other-zone, if: {zone_id>aws_route53_zone.name: set, name: {all: [{matches: '\.(au|ca|com|de|dev|eu|example|fr|gov|io|net|nl|org|uk)$'},
       {not: {ends: zone_id>aws_route53_zone.name}}]}}, severity: medium, text: "`name` is not in its zone, so the provider appends the zone's name"}
+  refers:
+    - {to: zone_id, kinds: [hosted-zone]}
 
 aws_route53_records_exclusive:
   name: {scope: global, attributes: [zone_id], second_creation: overwrites}
@@ -116,6 +118,8 @@ aws_route53_zone:
     remains:
       - {if: {force_destroy: true}, data: lost, text: its records go with it}
       - {if: {force_destroy: unset}, data: recoverable, text: "records that this plan does not delete, because only an empty zone is deleted"}
+  refers:
+    - {to: vpc.vpc_id, kinds: [vpc], needed: perhaps}
 
 aws_route53_zone_association:
   name: {scope: global, attributes: [zone_id, vpc_id], second_creation: either}

@@ -51,6 +51,8 @@ aws_s3_bucket:
   constraints:
     - {id: name, if: {region: {not: us-east-1}, bucket: {matches: '[A-Z_]'}}, text: "`bucket` cannot have capitals or underscores"}
     - {id: tag-value, if: {tags_all.*: {matches: '[,;&()''"!?#%<>*]'}}, text: "the value of a tag can have only letters, digits, spaces and _.:/=+-@"}
+  refers:
+    - {to: logging.target_bucket, kinds: [bucket], same_region: true}
 
 aws_s3_bucket_abac:
   name: {scope: global, attributes: [bucket], second_creation: overwrites}
@@ -70,6 +72,8 @@ aws_s3_bucket_acl:
   constraints:
     - {id: acls-disabled, if: {bucket>aws_s3_bucket_ownership_controls.rule.object_ownership: BucketOwnerEnforced, acl: {not: [private,
       bucket-owner-full-control]}}, text: "a bucket with BucketOwnerEnforced takes no `acl`"}
+  refers:
+    - {to: bucket, kinds: [bucket]}
 
 aws_s3_bucket_analytics_configuration:
   name: {scope: global, attributes: [bucket, name], second_creation: overwrites}
@@ -80,6 +84,8 @@ aws_s3_bucket_cors_configuration:
   access: either
   access_sentences:
     - {may_be: public, text: "<The bucket> allows|allow cross-origin requests[ from {cors_rule.allowed_origins}][~: {cors_rule.allowed_methods}]"}
+  refers:
+    - {to: bucket, kinds: [bucket]}
 
 aws_s3_bucket_intelligent_tiering_configuration:
   name: {scope: global, attributes: [bucket, name], second_creation: overwrites}
@@ -99,10 +105,15 @@ aws_s3_bucket_lifecycle_configuration:
   constraints:
     - {id: expires-first, each: rule, if: {expiration.days: {all: [{above: 0}, {any: [{below: transition.days}, {among: transition.days}]}]}},
       text: "the `days` of `expiration` must exceed those of each `transition`"}
+  refers:
+    - {to: bucket, kinds: [bucket]}
 
 aws_s3_bucket_logging:
   name: {scope: global, attributes: [bucket], second_creation: overwrites}
   access: attributes
+  refers:
+    - {to: bucket, kinds: [bucket]}
+    - {to: target_bucket, kinds: [bucket], same_region: true}
 
 aws_s3_bucket_metadata_configuration:
   name: {scope: global, attributes: [bucket], second_creation: either}
@@ -131,6 +142,11 @@ aws_s3_bucket_notification:
     - {id: fifo-queue, if: {queue.queue_arn: {matches: '\.fifo$'}}, text: "S3 cannot notify a FIFO `queue`"}
     - {id: key-of-aws, if: {queue.queue_arn>aws_sqs_queue.kms_master_key_id: alias/aws/sqs}, text: "S3 cannot notify a queue with the key `alias/aws/sqs`"}
   sends: {what: events, to: [lambda_function, queue, topic]}
+  refers:
+    - {to: bucket, kinds: [bucket]}
+    - {to: lambda_function.lambda_function_arn, kinds: [function], same_region: true}
+    - {to: queue.queue_arn, kinds: [queue], same_region: true}
+    - {to: topic.topic_arn, kinds: [topic], same_region: true}
 
 aws_s3_bucket_object:
   same_object_as: aws_s3_object
@@ -148,6 +164,8 @@ aws_s3_bucket_object:
 aws_s3_bucket_object_lock_configuration:
   name: {scope: global, attributes: [bucket], second_creation: overwrites}
   access: none
+  refers:
+    - {to: bucket, kinds: [bucket]}
 
 aws_s3_bucket_ownership_controls:
   name: {scope: global, attributes: [bucket], second_creation: overwrites}
@@ -156,6 +174,8 @@ aws_s3_bucket_ownership_controls:
   access_sentences:
     - {attribute: rule, if: {rule.object_ownership: [BucketOwnerPreferred, ObjectWriter]}, may_be: any,
        text: "Enables ACLs on <the bucket>~ ({rule.object_ownership})"}
+  refers:
+    - {to: bucket, kinds: [bucket]}
 
 aws_s3_bucket_policy:
   name: {scope: global, attributes: [bucket], second_creation: overwrites}
@@ -175,6 +195,8 @@ aws_s3_bucket_policy:
       text: "StringEquals takes a * literally, so its `Condition` never holds", fix: "Use StringLike."}
     - {id: public-is-blocked, each: policy.Statement, if: {.bucket>aws_s3_bucket_public_access_block.block_public_policy: true, Effect: Allow, Condition: unset,
       Principal: "*"}, severity: medium, text: "`block_public_policy` refuses a `policy` that allows everybody"}
+  refers:
+    - {to: bucket, kinds: [bucket]}
 
 aws_s3_bucket_public_access_block:
   name: {scope: global, attributes: [bucket], second_creation: overwrites}
@@ -184,6 +206,8 @@ aws_s3_bucket_public_access_block:
     attributes: {block_public_acls: closes, block_public_policy: closes, ignore_public_acls: closes, restrict_public_buckets: closes}
     harmless: [skip_destroy]
   deletion: {skipped_by: skip_destroy}
+  refers:
+    - {to: bucket, kinds: [bucket]}
 
 aws_s3_bucket_replication_configuration:
   name: {scope: global, attributes: [bucket], second_creation: overwrites}
@@ -194,6 +218,10 @@ aws_s3_bucket_replication_configuration:
     - {id: no-versioning, if: {bucket>aws_s3_bucket_versioning.versioning_configuration.status: [Suspended, Disabled]},
       text: "replication needs versioning on its `bucket`"}
   sends: {what: copies of objects, to: [rule]}
+  refers:
+    - {to: bucket, kinds: [bucket]}
+    - {to: role, kinds: [role], needed: to-run}
+    - {to: rule.destination.bucket, kinds: [bucket]}
 
 aws_s3_bucket_request_payment_configuration:
   name: {scope: global, attributes: [bucket], second_creation: overwrites}
@@ -204,6 +232,9 @@ aws_s3_bucket_server_side_encryption_configuration:
   access: none
   harms:
     - {reason: safeguard-removed, subject: Encryption, change: deleted}
+  refers:
+    - {to: bucket, kinds: [bucket]}
+    - {to: rule.apply_server_side_encryption_by_default.kms_master_key_id, kinds: [key], same_region: true, needed: to-run}
 
 aws_s3_bucket_versioning:
   name: {scope: global, attributes: [bucket], second_creation: overwrites}
@@ -212,12 +243,16 @@ aws_s3_bucket_versioning:
   harms:
     - {reason: safeguard-removed, subject: Versioning, change: {down: [[Enabled, "-"], [Suspended]]}, paths: [versioning_configuration.status]}
     - {reason: safeguard-removed, subject: Versioning, change: deleted}
+  refers:
+    - {to: bucket, kinds: [bucket]}
 
 aws_s3_bucket_website_configuration:
   name: {scope: global, attributes: [bucket], second_creation: overwrites}
   access: grant
   access_sentences:
     - {may_be: public, text: "Serves the bucket[ {bucket}] as a website, as far as its policy allows"}
+  refers:
+    - {to: bucket, kinds: [bucket]}
 
 aws_s3_directory_bucket:
   name: {scope: global, attributes: [bucket], second_creation: fails}
@@ -242,6 +277,9 @@ aws_s3_object:
       - {if: {content_base64: set}, data: kept, text: everything that the configuration has put into it}
       - {if: {version_id: set}, data: lost, text: all its versions go with it}
       - {if: {version_id: unset}, data: lost, text: it has no versions}
+  refers:
+    - {to: bucket, kinds: [bucket]}
+    - {to: kms_key_id, kinds: [key], same_region: true}
 
 aws_s3_object_copy:
   same_object_as: aws_s3_object

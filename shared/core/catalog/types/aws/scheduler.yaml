@@ -18,6 +18,11 @@ aws_scheduler_schedule:
       {not: {matches: '^\s*(cron|at|rate)'}},
       {matches: '^rate.*(second|week|month)'}]}}, text: "`schedule_expression` is no valid cron(), rate() or at()"}
   sends: {what: events, to: [target]}
+  refers:
+    - {to: target.role_arn, kinds: [role]}
+    - {to: target.arn, kinds: [function, queue, topic, ecs-cluster, event-bus], needed: to-run}
+    - {to: target.dead_letter_config.arn, kinds: [queue], needed: to-run}
+    - {to: kms_key_arn, kinds: [key], same_region: true}
 
 aws_scheduler_schedule_group:
   name: {scope: region, attributes: [name], second_creation: fails}

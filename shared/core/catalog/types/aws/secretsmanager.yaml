@@ -15,6 +15,8 @@ aws_secretsmanager_secret:
       - {if: {recovery_window_in_days: set}, data: recoverable, text: "recoverable for {recovery_window_in_days} days"}
       - {if: {recovery_window_in_days: unset}, data: lost, text: it has no recovery window}
   resource_policy: {attribute: policy, set_by: [aws_secretsmanager_secret_policy, secret_arn]}
+  refers:
+    - {to: kms_key_id, kinds: [key], same_region: true}
 
 aws_secretsmanager_secret_policy:
   name: {scope: global, attributes: [secret_arn], second_creation: overwrites}
@@ -33,6 +35,9 @@ aws_secretsmanager_secret_rotation:
       text: "`schedule_expression` must be a valid cron(), or a rate() in days or of 4 hours or more"}
   needs:
     - {id: function, service: secretsmanager.amazonaws.com, to: rotation_lambda_arn, type: aws_lambda_function, actions: [lambda:InvokeFunction], verb: invoke}
+  refers:
+    - {to: secret_id, kinds: [secret], same_region: true}
+    - {to: rotation_lambda_arn, kinds: [function], same_region: true}
 
 aws_secretsmanager_secret_version:
   access: none
@@ -40,6 +45,8 @@ aws_secretsmanager_secret_version:
     revision_of: secret_id
     remains:
       - {data: unknown}
+  refers:
+    - {to: secret_id, kinds: [secret], same_region: true}
 
 aws_secretsmanager_tag:
   name: {scope: region, attributes: [secret_id, key], second_creation: overwrites}

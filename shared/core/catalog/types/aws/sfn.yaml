@@ -15,3 +15,6 @@ aws_sfn_state_machine:
     - {id: function, role: role_arn, to: definition.States.*.Resource, type: aws_lambda_function, actions: [lambda:InvokeFunction], verb: invoke}
     - {id: named-function, role: role_arn, to: definition.States.*.*.FunctionName, type: aws_lambda_function, by_name: true, actions: [lambda:InvokeFunction],
       verb: invoke}
+  refers:
+    - {to: role_arn, kinds: [role], needed: to-run}
+    - {to: logging_configuration.log_destination, kinds: [log-group], same_region: true}

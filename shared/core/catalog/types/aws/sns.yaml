@@ -17,6 +17,8 @@ aws_sns_topic:
     - {reason: monitoring-reduced, subject: Logging, change: emptied, paths: [.*_feedback_role_arn]}
   resource_policy: {attribute: policy, set_by: [aws_sns_topic_policy, arn],
     default: '{"Statement": {"Effect": "Allow", "Principal": "*", "Action": "sns:Publish", "Condition": {"StringEquals": {"aws:SourceOwner": "own"}}}}'}
+  refers:
+    - {to: kms_master_key_id, kinds: [key], same_region: true, needed: to-run}
 
 aws_sns_topic_data_protection_policy:
   name: {scope: global, attributes: [arn], second_creation: overwrites}
@@ -31,6 +33,8 @@ aws_sns_topic_policy:
   constraints:
     - {id: principal, if: {policy.Statement.Principal.AWS: {matches: '^arn:.*(\*|:group/)|^arn:[^:]+:iam:::|^[^:]+\.amazonaws\.com$|^\d{1,11}$'}},
       text: "an AWS `Principal` must be an account, a role or a user, without wildcards in its ARN"}
+  refers:
+    - {to: arn, kinds: [topic]}
 
 aws_sns_topic_subscription:
   name: {scope: global, attributes: [topic_arn, protocol, endpoint], second_creation: either}
@@ -53,3 +57,8 @@ aws_sns_topic_subscription:
     - {id: endpoint-no-arn, if: {protocol: [sqs, lambda, firehose], endpoint: {not: {matches: '^arn:'}}}, text: "with this protocol, `endpoint` must be an ARN"}
     - {id: key-of-aws, if: {endpoint>aws_sqs_queue.kms_master_key_id: alias/aws/sqs}, text: "SNS cannot send to a queue with the key `alias/aws/sqs`"}
   sends: {what: messages, to: [endpoint]}
+  refers:
+    - {to: topic_arn, kinds: [topic]}
+    - {to: endpoint, kinds: [function, queue], needed: to-run, unless: {protocol: {none: [lambda, sqs]}}}
+    - {to: subscription_role_arn, kinds: [role], needed: to-run}
+    - {to: redrive_policy.deadLetterTargetArn, kinds: [queue], same_region: true, needed: to-run}

@@ -17,6 +17,9 @@ aws_sqs_queue:
       text: "a FIFO queue's `redrive_policy` needs a FIFO dead-letter queue"}
     - {id: standard-dead-letters, if: {fifo_queue: unset, redrive_policy.deadLetterTargetArn: {matches: '\.fifo$'}},
       text: "a standard queue's `redrive_policy` needs a standard dead-letter queue"}
+  refers:
+    - {to: kms_master_key_id, kinds: [key], same_region: true, needed: to-run}
+    - {to: redrive_policy.deadLetterTargetArn, kinds: [queue], same_region: true}
 
 aws_sqs_queue_policy:
   name: {scope: global, attributes: [queue_url], second_creation: overwrites}
@@ -26,6 +29,8 @@ aws_sqs_queue_policy:
   constraints:
     - {id: principal, if: {policy.Statement.Principal.AWS: {matches: '^arn:.*(\*|:group/)|^arn:[^:]+:iam:::|^[^:]+\.amazonaws\.com$|^\d{1,11}$'}},
       text: "an AWS `Principal` must be an account, a role or a user, without wildcards in its ARN"}
+  refers:
+    - {to: queue_url, kinds: [queue]}
 
 aws_sqs_queue_redrive_allow_policy:
   name: {scope: global, attributes: [queue_url], second_creation: overwrites}

@@ -44,6 +44,8 @@ aws_ssm_parameter:
   constraints:
     - {id: reserved-name, if: {name: {matches: '(?i)^(aws|ssm)[^/]*$|^/(aws|ssm)/'}}, text: "`name` cannot start with aws or ssm"}
     - {id: relative-name, if: {name: {matches: '^[^/:]+/'}}, text: "a `name` with a path must start with a slash"}
+  refers:
+    - {to: key_id, kinds: [key], same_region: true}
 
 aws_ssm_patch_baseline: {access: none}
 

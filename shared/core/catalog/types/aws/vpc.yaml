@@ -4,6 +4,8 @@ aws_default_network_acl:
   name: {scope: global, attributes: [default_network_acl_id], second_creation: overwrites}
   access: object
   access_rules: {targets: [default_network_acl_id], attributes: {egress: acl-rules, ingress: acl-rules, subnet_ids: exact}, harmless: [vpc_id]}
+  refers:
+    - {to: subnet_ids, kinds: [subnet]}
 
 aws_default_route_table:
   name: {scope: global, attributes: [default_route_table_id], second_creation: overwrites}
@@ -16,6 +18,10 @@ aws_default_route_table:
   setting_of: {attribute: default_route_table_id}
   harms:
     - {reason: service-stopped, subject: Unmanaged rules, change: created}
+  refers:
+    - {to: default_route_table_id, kinds: [route-table]}
+    - {to: route.gateway_id, kinds: [internet-gateway]}
+    - {to: route.nat_gateway_id, kinds: [nat-gateway]}
 
 aws_default_security_group:
   name: {scope: global, attributes: [vpc_id], second_creation: overwrites}
@@ -25,6 +31,8 @@ aws_default_security_group:
   setting_of: {attribute: vpc_id}
   harms:
     - {reason: service-stopped, subject: Unmanaged rules, change: created}
+  refers:
+    - {to: vpc_id, kinds: [vpc]}
 
 aws_default_subnet:
   name: {scope: region, attributes: [availability_zone], second_creation: overwrites}
@@ -50,11 +58,18 @@ aws_flow_log:
     - {reason: monitoring-reduced, subject: Logging, change: {down: [[ALL], [ACCEPT, REJECT]]}, paths: [.traffic_type]}
     - {reason: monitoring-reduced, subject: Logging, change: deleted}
   sends: {what: flow logs, to: [log_destination]}
+  refers:
+    - {to: vpc_id, kinds: [vpc]}
+    - {to: subnet_id, kinds: [subnet]}
+    - {to: iam_role_arn, kinds: [role], needed: to-run}
+    - {to: log_destination, kinds: [bucket, bucket-contents, log-group], needed: perhaps}
 
 aws_internet_gateway:
   access: grant
   access_sentences:
     - {may_be: public, text: "Connects the VPC[ {vpc_id}] to the internet~, for subnets with a route to the gateway"}
+  refers:
+    - {to: vpc_id, kinds: [vpc]}
 
 aws_internet_gateway_attachment:
   name: {scope: global, attributes: [internet_gateway_id, vpc_id], second_creation: either}
@@ -74,6 +89,9 @@ aws_nat_gateway:
   access_sentences:
     - {if: {connectivity_type: private}, grade: further-actions, text: Allows outgoing traffic to other private networks through a NAT gateway}
     - {grade: further-actions, text: "Allows outgoing traffic to the internet through a NAT gateway[ in {subnet_id}]"}
+  refers:
+    - {to: subnet_id, kinds: [subnet]}
+    - {to: allocation_id, kinds: [address]}
 
 aws_nat_gateway_eip_association: {access: grant}
 
@@ -82,6 +100,9 @@ aws_network_acl:
   access: limits
   access_rules: {targets: [vpc_id], attributes: {egress: acl-rules, ingress: acl-rules, subnet_ids: exact}}
   unset: [egress, ingress, subnet_ids]
+  refers:
+    - {to: vpc_id, kinds: [vpc]}
+    - {to: subnet_ids, kinds: [subnet]}
 
 aws_network_acl_association:
   name: {scope: global, attributes: [subnet_id], second_creation: overwrites}
@@ -95,7 +116,11 @@ aws_network_acl_rule:
   access: part
   access_rules: {shape: acl-rule, targets: [egress, network_acl_id, rule_number]}
 
-aws_network_interface: {access: attributes}
+aws_network_interface:
+  access: attributes
+  refers:
+    - {to: subnet_id, kinds: [subnet]}
+    - {to: security_groups, kinds: [security-group]}
 aws_network_interface_attachment: {access: grant}
 aws_network_interface_permission: {access: grant}
 
@@ -123,6 +148,16 @@ aws_route:
     - {if: {egress_only_gateway_id: set}, grade: further-actions, text: "Routes outgoing traffic[ for {destination_ipv6_cidr_block}] to the internet"}
     - {may_be: public,
        text: "Routes traffic for {destination_cidr_block,destination_ipv6_cidr_block,destination_prefix_list_id}[ to {vpc_endpoint_id,network_interface_id,core_network_arn,carrier_gateway_id,local_gateway_id}]"}
+  refers:
+    - {to: route_table_id, kinds: [route-table]}
+    - {to: gateway_id, kinds: [internet-gateway]}
+    - {to: egress_only_gateway_id, kinds: [egress-gateway]}
+    - {to: nat_gateway_id, kinds: [nat-gateway]}
+    - {to: transit_gateway_id, kinds: [transit-gateway]}
+    - {to: network_interface_id, kinds: [network-interface]}
+    - {to: instance_id, kinds: [instance]}
+    - {to: vpc_peering_connection_id, kinds: [peering]}
+    - {to: destination_prefix_list_id, kinds: [prefix-list]}
 
 aws_route_table:
   access: attributes
@@ -131,12 +166,22 @@ aws_route_table:
     - {attribute: route, may_be: public,
        claim: routes, text: "<The route table> has|have routes to {route.cidr_block}~, including one through {route.gateway_id,route.transit_gateway_id,route.vpc_peering_connection_id,route.nat_gateway_id}"}
   unset: [propagating_vgws, route]
+  refers:
+    - {to: vpc_id, kinds: [vpc]}
+    - {to: route.gateway_id, kinds: [internet-gateway]}
+    - {to: route.nat_gateway_id, kinds: [nat-gateway]}
+    - {to: route.transit_gateway_id, kinds: [transit-gateway]}
+    - {to: route.vpc_peering_connection_id, kinds: [peering]}
 
 aws_route_table_association:
   name: {scope: global, attributes: [subnet_id, gateway_id], defaults: {subnet_id: "", gateway_id: ""}, second_creation: either}
   access: either
   access_sentences:
     - {may_be: public, text: "Associates a route table[ {route_table_id}] with a subnet or gateway[ {subnet_id,gateway_id}]"}
+  refers:
+    - {to: route_table_id, kinds: [route-table]}
+    - {to: subnet_id, kinds: [subnet]}
+    - {to: gateway_id, kinds: [internet-gateway]}
 
 aws_security_group:
   name: {scope: global, attributes: [name, vpc_id], ignore_case: [name], second_creation: fails}
@@ -150,11 +195,21 @@ aws_security_group:
   constraints:
     - {id: port-range, each: ingress, if: {protocol: [tcp, udp, 6, 17], from_port: {above: to_port}}, text: "`from_port` cannot exceed `to_port`"}
     - {id: description, if: {description: {matches: '[^ -~]|[''"<>%?|\\]'}}, text: "`description` has a character that EC2 refuses, such as an apostrophe"}
+  refers:
+    - {to: vpc_id, kinds: [vpc]}
+    - {to: ingress.security_groups, kinds: [security-group], needed: perhaps}
+    - {to: egress.security_groups, kinds: [security-group], needed: perhaps}
+    - {to: ingress.prefix_list_ids, kinds: [prefix-list]}
+    - {to: egress.prefix_list_ids, kinds: [prefix-list]}
 
 aws_security_group_rule:
   access: object
   access_rules: {shape: group-rule, targets: [security_group_id, type], harmless: [security_group_rule_id]}
   unset: [source_security_group_id]
+  refers:
+    - {to: security_group_id, kinds: [security-group]}
+    - {to: source_security_group_id, kinds: [security-group], needed: perhaps}
+    - {to: prefix_list_ids, kinds: [prefix-list]}
 
 aws_subnet:
   results: {id: "subnet-{generated}", arn: "arn:{partition}:ec2:{region}:{account}:subnet/{id}"}
@@ -162,6 +217,8 @@ aws_subnet:
   constraints:
     - {id: size, if: {cidr_block: {matches: '/(\d|1[0-5]|29|3\d)$'}}, text: "`cidr_block` must be between /16 and /28"}
     - {id: zone-region, if: {region: set, availability_zone: {not: {starts: region}}}, text: "`availability_zone` is not in the subnet's region"}
+  refers:
+    - {to: vpc_id, kinds: [vpc]}
 aws_vpc:
   results: {id: "vpc-{generated}", arn: "arn:{partition}:ec2:{region}:{account}:vpc/{id}"}
   access: none
@@ -203,6 +260,12 @@ aws_vpc_endpoint:
     - {id: gateway-service, if: {vpc_endpoint_type: Gateway,
       service_name: {matches: '\.(ecr\.api|ecr\.dkr|ec2|kms|logs|monitoring|secretsmanager|sns|sqs|ssm|sts)$'}},
       text: "this `service_name` needs the `vpc_endpoint_type` Interface"}
+  refers:
+    - {to: vpc_id, kinds: [vpc]}
+    - {to: subnet_ids, kinds: [subnet]}
+    - {to: security_group_ids, kinds: [security-group]}
+    - {to: route_table_ids, kinds: [route-table]}
+    - {to: service_name, kinds: [endpoint-service], unless: {service_region: set}}
 
 aws_vpc_endpoint_connection_accepter: {access: grant}
 aws_vpc_endpoint_connection_notification: {access: none}
@@ -285,6 +348,10 @@ aws_vpc_security_group_egress_rule:
   access_rules: {shape: single-rule, targets: [security_group_id], harmless: [security_group_rule_id]}
   constraints:
     - {id: description, if: {description: {matches: '[^ -~]|[''"<>%?|\\]'}}, text: "`description` has a character that EC2 refuses, such as an apostrophe"}
+  refers:
+    - {to: security_group_id, kinds: [security-group]}
+    - {to: referenced_security_group_id, kinds: [security-group], needed: perhaps}
+    - {to: prefix_list_id, kinds: [prefix-list]}
 
 aws_vpc_security_group_ingress_rule:
   access: object
@@ -293,6 +360,10 @@ aws_vpc_security_group_ingress_rule:
     - {id: port-range, if: {ip_protocol: [tcp, udp, 6, 17], from_port: {above: to_port}}, text: "`from_port` cannot exceed `to_port`"}
     - {id: no-ports, if: {ip_protocol: [tcp, udp, 6, 17], count(to_port): 0}, text: "TCP and UDP need `from_port` and `to_port`"}
     - {id: description, if: {description: {matches: '[^ -~]|[''"<>%?|\\]'}}, text: "`description` has a character that EC2 refuses, such as an apostrophe"}
+  refers:
+    - {to: security_group_id, kinds: [security-group]}
+    - {to: referenced_security_group_id, kinds: [security-group], needed: perhaps}
+    - {to: prefix_list_id, kinds: [prefix-list]}
 
 aws_vpc_security_group_rules_exclusive:
   name: {scope: global, attributes: [security_group_id], second_creation: overwrites}

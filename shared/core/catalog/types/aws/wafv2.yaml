@@ -4,8 +4,9 @@ aws_wafv2_ip_set:
   name: {scope: region, attributes: [scope, name], second_creation: fails}
   access: limits
   constraints:
-    - {id: no-range, if: {addresses: {not: {matches: '/[1-9]\d*$'}}}, text: "each of `addresses` needs a prefix length from /1 on"}
+    - {id: no-range, if: {addresses: {fault: address-range}}, text: "each of `addresses` must be a range from /1 to /32, or to /128 in IPv6"}
     - {id: other-version, if: {ip_address_version: IPV4, addresses: {matches: ':'}}, text: "a set for IPV4 takes no IPv6 `addresses`"}
+    - {id: older-version, if: {ip_address_version: IPV6, addresses: {matches: '^[\d.]+/'}}, text: "a set for IPV6 takes no IPv4 `addresses`"}
     - {id: description, if: {description: {matches: '[^\w+=:#@/,.\s-]'}}, text: "`description` can have only letters, digits, spaces and _+=:#@/,.-"}
 
 aws_wafv2_regex_pattern_set:
@@ -77,6 +78,9 @@ aws_wafv2_web_acl_association:
       text: "a regional resource needs a `web_acl_arn` with the scope REGIONAL"}
     - {id: resource, if: {resource_arn: {matches: '^arn:[^:]+:cloudfront:|:loadbalancer/(net|gwy)/|::/apis/'}},
       text: "`resource_arn` cannot be a distribution, a network or gateway load balancer, or an HTTP API"}
+  refers:
+    - {to: web_acl_arn, kinds: [web-acl]}
+    - {to: resource_arn, kinds: [load-balancer], same_region: true}
 
 aws_wafv2_web_acl_logging_configuration:
   name: {scope: global, attributes: [resource_arn], second_creation: overwrites}

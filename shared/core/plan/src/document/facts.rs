@@ -7,6 +7,7 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::document::flows::{FLOWS_SECTION, Flows, ProviderInput};
+use crate::document::lookups::{Answers, LOOKUPS_SECTION};
 use crate::document::permissions::{PERMISSIONS_SECTION, RolePolicies};
 use crate::document::providers::{AwsProviders, PROVIDERS_SECTION};
 use crate::json::{JsonKind, ReadResult, Reader};
@@ -33,6 +34,8 @@ pub struct GuardFacts<'a> {
     pub has_check_block: bool,
     /// The content of [`PERMISSIONS_SECTION`].
     pub apply_roles: BTreeMap<String, Option<RolePolicies>>,
+    /// The content of [`LOOKUPS_SECTION`].
+    pub answers: Answers,
     /// Full names of the providers in the configuration.
     pub providers: Vec<Cow<'a, str>>,
     /// The full name of each provider configuration, by its key.
@@ -93,6 +96,10 @@ impl<'a> GuardFacts<'a> {
             }
             PERMISSIONS_SECTION => {
                 self.apply_roles = serde_json::from_str(reader.source_of(Reader::skip)?).unwrap_or_default();
+                Ok(())
+            }
+            LOOKUPS_SECTION => {
+                self.answers = serde_json::from_str(reader.source_of(Reader::skip)?).unwrap_or_default();
                 Ok(())
             }
             FLOWS_SECTION => {

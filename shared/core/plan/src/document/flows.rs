@@ -1,7 +1,7 @@
 //! The section in which the runner records where values of the configuration come from. Plan JSON has no local values, so only the
 //! files can tell. No projection reads it.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::digest::Digest;
 use serde::{Deserialize, Serialize};
@@ -17,6 +17,26 @@ pub struct Flows {
     pub volatile_arguments: BTreeSet<VolatileArgument>,
     /// The digest of the providers' `exec` blocks, unless there is none, or one may run a file of the repository.
     pub exec_blocks: Option<Digest>,
+    pub dependencies: Dependencies,
+}
+
+/// What the blocks of the changed resources wait for directly, and so on through local values, variables, outputs and modules.
+/// A node without an entry is one whose files are missing.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Dependencies(pub BTreeMap<String, BTreeSet<String>>);
+
+impl Dependencies {
+    /// Returns all that `block` waits for, or `None` if a part of that is not known.
+    pub fn of(&self, block: &str) -> Option<BTreeSet<&str>> {
+        let mut found = BTreeSet::new();
+        let mut open = vec![self.0.get(block)?];
+        while let Some(nodes) = open.pop() {
+            for node in nodes.iter().filter(|node| found.insert(node.as_str())) {
+                open.push(self.0.get(node)?);
+            }
+        }
+        Some(found)
+    }
 }
 
 /// A data source that an argument of a provider depends on.

@@ -103,6 +103,12 @@ impl<'a> Sources<'a> {
         entries.filter_map(|(name, variable)| Some((name, variable.field("value")?.clone()))).collect()
     }
 
+    /// Whether one of them, or a constant of the configuration, has this text.
+    pub fn has_constant(&self, text: &str) -> bool {
+        let quoted = crate::display::quoted(text);
+        self.variables.contains(&quoted) || self.configuration.contains(&quoted)
+    }
+
     /// Their defaults.
     pub fn defaults(&self) -> Vec<Value<'a>> {
         let declared = entries(self.declared_variables, &[]);

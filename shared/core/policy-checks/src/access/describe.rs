@@ -302,8 +302,12 @@ fn cluster_access(kind: &str, association: &Value<'_>) -> Option<Sentence> {
     let principal = association.get("principal_arn").text()?;
     let policy = Text::name(last_name(association.get("policy_arn").text()?));
     // Only the ARN shows whose role it is.
-    let whole =
-        say!("gains-cluster-policy", "{who} gains policy {policy} on <the cluster>", who = Text::name(principal), policy);
+    let whole = say!(
+        "gains-cluster-policy",
+        "{who} gains policy {policy} on <the cluster>",
+        who = Text::name(principal),
+        policy
+    );
     let who = Text::name(last_name(principal));
     Some(whole.or_briefly(text!("{who} gains policy {policy} on <the cluster>", who, policy)))
 }

@@ -14,6 +14,8 @@ use crate::workspace::{Object, Side, Workspace};
 #[derive(Clone, Copy)]
 pub(crate) struct Scope<'s, 'w, 'm, 'd> {
     pub(crate) workspace: &'w Workspace<'m, 'd>,
+    /// The resource, if terms can ask about its configuration.
+    pub(crate) object: Option<&'w Object<'m, 'd>>,
     pub(crate) side: Side,
     pub(crate) resource: &'s Value<'m>,
     /// The resource itself, unless its blocks are judged.
@@ -40,6 +42,15 @@ impl<'m> Subject<'m> for Scope<'_, '_, 'm, '_> {
 
     fn former(&self) -> Option<&Self> {
         self.former
+    }
+
+    fn is_written(&self, attribute: &str) -> Option<bool> {
+        let block = self.workspace.configuration_of(self.object?)?;
+        let value = self.resource.get(attribute);
+        let is_new = self.former.is_some_and(|former| former.resource.get(attribute) != value);
+        // A module's variable can be null, so the plan must have the value as a constant.
+        let is_constant = || value.text().is_some_and(|text| self.workspace.document.sources().has_constant(text));
+        Some(is_new || (block.has_argument(attribute) && !block.ignores(attribute) && is_constant()))
     }
 
     fn locks_key(&self, policy: &str) -> Option<bool> {

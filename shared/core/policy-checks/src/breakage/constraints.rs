@@ -73,8 +73,15 @@ impl<'m> Case<'_, '_, 'm, '_> {
         let (old, new) = (LazyCell::new(|| self.blocks(before)), &*self.blocks(after));
         let old = || &**old;
         let visited = RefCell::default();
-        let former =
-            |block| Scope { workspace, side: Side::Before, resource: before, block, former: None, visited: &visited };
+        let former = |block| Scope {
+            workspace,
+            object: None,
+            side: Side::Before,
+            resource: before,
+            block,
+            former: None,
+            visited: &visited,
+        };
         let holds = |clauses: &Clauses, scope: Scope<'_, '_, '_, '_>| scope.holds(clauses) == Some(true);
 
         // AWS has accepted what is already there, or it has never worked.
@@ -87,6 +94,7 @@ impl<'m> Case<'_, '_, 'm, '_> {
             let partner = partner.map(|block| Scope { block, ..former(before) });
             let scope = Scope {
                 workspace,
+                object: Some(object),
                 side: Side::After,
                 resource: after,
                 block,
@@ -153,7 +161,15 @@ impl<'m> Case<'_, '_, 'm, '_> {
 
         let visited = RefCell::default();
         let is_undecided = self.blocks(after).iter().any(|block| {
-            let scope = Scope { workspace, side: Side::After, resource: after, block, former: None, visited: &visited };
+            let scope = Scope {
+                workspace,
+                object: None,
+                side: Side::After,
+                resource: after,
+                block,
+                former: None,
+                visited: &visited,
+            };
             scope.holds(&constraint.state).is_none()
         });
         let parties = Parties { is_open: true, ..Parties::default() };

@@ -175,7 +175,7 @@ impl<'w, 'm, 'd> Judge<'w, 'm, 'd> {
             workspace.read(object, |name| attributes.contains(name))
         });
         let passed = RefCell::default();
-        let top = Scope { workspace, side, resource, block: resource, former: None, visited: &passed };
+        let top = Scope { workspace, object: None, side, resource, block: resource, former: None, visited: &passed };
         let blocks = need.each.as_ref().map(|each| Vec::from_iter(top.values(each).into_iter().flat_map(entered)));
         for block in blocks.as_deref().unwrap_or(std::slice::from_ref(resource)) {
             let visited = passed.clone();

@@ -109,7 +109,7 @@ impl<'r, 'm, 'd> Reader<'r, 'm, 'd> {
 
     fn holds(&mut self, clauses: &Clauses) -> Result<bool, String> {
         let (workspace, side, block, visited) = (self.workspace, self.side, self.block, RefCell::default());
-        let scope = Scope { workspace, side, resource: block, block, former: None, visited: &visited };
+        let scope = Scope { workspace, object: None, side, resource: block, block, former: None, visited: &visited };
         let mut result = Ok(true);
         for (term, test) in &clauses.0 {
             match scope.judge(term, &self.values(term), test) {

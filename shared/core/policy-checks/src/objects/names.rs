@@ -84,7 +84,7 @@ pub(crate) fn arn_of_namesake<'e>(resource: &'e Excerpt<'_>, account: Option<&st
 }
 
 /// What the creation of a resource with these values does to an existing object.
-pub(super) fn collision(kind: &str, after: &Value<'_>) -> Collision {
+pub(crate) fn collision(kind: &str, after: &Value<'_>) -> Collision {
     let Some(rule) = name_rule(kind) else { return Collision::Either };
     match rule.overwrites_if.as_ref().map_or(Some(false), |conditions| after.holds(conditions)) {
         Some(true) => Collision::Overwrites,

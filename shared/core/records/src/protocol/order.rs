@@ -156,6 +156,12 @@ pub struct WorkOrder {
     /// Whether the plan must not refresh, because it checks an approved plan that did not.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub skip_refresh: bool,
+    /// The policy's redaction rules, so that no lookup sends a redacted value. Only the order of a plan has them.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub withhold: Vec<RedactionRule>,
+    /// The same for the values that the policy declares public.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub public_values: Vec<String>,
     /// The state that an earlier apply may have failed to save. The plan compares it with the state that it reads.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub unsaved: Option<Box<UnsavedState>>,

@@ -11,6 +11,9 @@ pub struct ApplyWarnings {
     /// Whether a change needs IAM permissions that plangate could not check, because its role is unknown or unreadable.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub permissions_unchecked: bool,
+    /// The number of objects that plangate could not look up in the AWS account, if there are any.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub unanswered_lookups: Option<u64>,
     /// The longest `timeouts` value of a change, if it exceeds the time limit of the apply.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub long_timeout: Option<LongTimeout>,

@@ -3,6 +3,7 @@
 //! It follows references, and evaluates nothing. It selects a field only in an object that is written out, and so may find too much.
 
 mod data_sources;
+mod dependencies;
 mod inputs;
 mod instances;
 
@@ -11,7 +12,7 @@ use std::net::IpAddr;
 
 use plangate_base::digest::Digest;
 use plangate_hcl::{Block, Body, Expression, ModuleConfig};
-use plangate_plan::document::{Flows, InputGraph, PlanDocument, ProviderInput, VolatileArgument};
+use plangate_plan::document::{Dependencies, Flows, InputGraph, PlanDocument, ProviderInput, VolatileArgument};
 use plangate_secrets::ModuleFiles;
 
 /// The functions that have another result in each plan.
@@ -34,13 +35,19 @@ impl<'c> FlowGraph<'c> {
         Self { modules: modules.collect(), switched_off: BTreeSet::new() }
     }
 
-    /// Everything that the checks of a plan need. `is_file` tells whether a word names a file of the repository.
+    /// What the checks need, apart from the dependencies. `is_file` tells whether a word names a file of the repository.
     pub fn to_flows(&self, is_file: &dyn Fn(&str) -> bool) -> Flows {
         Flows {
             provider_inputs: self.provider_inputs(),
             volatile_arguments: self.volatile_arguments(),
             exec_blocks: self.exec_digest(is_file),
+            dependencies: Dependencies::default(),
         }
+    }
+
+    /// What the changes of AWS in `plan` wait for.
+    pub fn to_dependencies(&self, plan: &PlanDocument<'_>) -> Dependencies {
+        dependencies::trace(self, plan)
     }
 
     /// What the arguments of each change in `plan` are made of.

@@ -43,7 +43,7 @@ impl Judgement {
 
         self.more_unchecked += cut(&mut self.unchecked, MAX_LIST_BYTES);
         self.cost.iter_mut().for_each(keep_largest_costs);
-        self.warnings.texts_mut().for_each(|text| *text = truncate(text, MAX_TEXT_CHARS));
+        self.warnings.texts_mut().chain([&mut self.relies_on]).for_each(|text| *text = truncate(text, MAX_TEXT_CHARS));
         self
     }
 

@@ -39,7 +39,7 @@ use crate::workspaces::owned_objects::Match;
 use crate::workspaces::pauses::WorkspacePause;
 use crate::workspaces::readers::Impact;
 use crate::workspaces::stops::Stops;
-use crate::workspaces::{kept_backend, owned_objects, pauses, readers, stops};
+use crate::workspaces::{earlier_changes, kept_backend, owned_objects, pauses, readers, stops};
 
 /// What the step records.
 pub(super) struct Evaluation {
@@ -157,6 +157,7 @@ pub(super) async fn evaluate(
         }
     }
     let judged = GuardContext {
+        earlier: Box::pin(earlier_changes::of(context, run, parsed.as_ref().ok())).await?,
         installation: Some(installation.clone()),
         provider_findings,
         history_findings,
