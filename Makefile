@@ -6,7 +6,7 @@ PYTHON := .venv/bin/python
 SYSTEM_PYTHON := $(or $(PLANGATE_PYTHON),python3)
 # The binaries of the local sandbox. The example belongs to the tests: it makes cargo enable the test features of our own crates,
 # so `make test` reuses this build.
-BUILD := cargo build --locked --workspace --bin plangate --bin plangate-runner --bin plangate-functions --example reader
+BUILD := cargo build --locked --workspace --bin plangate --bin plangate-runner --bin plangate-functions --bin plangate-test-lookups --example reader
 # What local/tools.py installs. Its engine is for machines without one.
 TOOLS := $(CURDIR)/target/tools
 ifeq ($(shell command -v tofu || command -v terraform),)

@@ -25,7 +25,7 @@ GROUPS: dict[str, list[str]] = {
     "docs": ["tests/manual/", "tests/test_cited_pages.py", "tests/test_manual.py"],
     "engines": ["tests/real/"],
     "installer": ["deploy/tests/", "infra/tests/"],
-    "policies": ["tests/corpus/", "tests/permissions/", "tests/real/test_foresight.py", "tests/real/test_policy_documents.py",
+    "policies": ["tests/corpus/", "tests/lookups/", "tests/permissions/", "tests/real/test_foresight.py", "tests/real/test_policy_documents.py",
                  "tests/real/test_preflight.py", "tests/real/test_conftest_rules.py", "tests/real/test_catalog.py",
                  "tests/real/test_expected_", "tests/real/test_breakage_in_runs.py", "tests/real/test_unsent_attributes.py"],
     "pull-requests": ["tests/manual/test_pull_request_guide.py", "tests/test_action.py", "tests/test_propose.py"],

@@ -3,6 +3,7 @@
 import json
 import pathlib
 import secrets
+from typing import Any
 
 from ..try_out.sample import RESOURCE
 
@@ -130,6 +131,22 @@ resource "aws_lambda_function" "worker" {{
   tags          = {tagged}
 }}
 '''
+
+
+def _block(header: str, attributes: dict[str, Any], indent: str = "") -> str:
+    lines = []
+    for name, value in attributes.items():
+        if isinstance(value, list) and isinstance(value[0], dict):
+            lines += [_block(name, each, f"{indent}  ") for each in value]
+        else:
+            lines.append(f"{indent}  {name} = {json.dumps(value)}\n")
+    return f"{indent}{header} {{\n{''.join(lines)}{indent}}}\n"
+
+
+def with_resources(region: str, resources: dict[str, dict[str, Any]]) -> str:
+    """`resources` has the attributes by address. It is only for plans."""
+    blocks = (_block('resource "{}" "{}"'.format(*address.split(".")), attributes) for address, attributes in resources.items())
+    return "\n".join([_provider(region, None), *blocks])
 
 
 def as_role(region: str, role: str) -> str:

@@ -69,6 +69,9 @@ TABLE = (
     Assumption("function", "The suggested IAM policies are enough to apply a Lambda function with a role and a secret, and to plan it again",
                providers.function, ORGANIZATION, 7,
                needs=("aws-provider",)),
+    Assumption("lookups", "Each kind of lookup in the account finds that a made-up object does not exist", providers.lookups,
+               "Plans get no findings about these kinds. For a denied call, look for a permissions boundary or a service control policy. "
+               "Otherwise, report them as a bug", 2.5, needs=("aws-provider",), only_aws="each kind of lookup"),
     Assumption("bedrock", "A model in Bedrock returns a review verdict", providers.bedrock,
                "Specify the inference profile and its models with --model or in ReviewModelArns (docs/guides/language-model.md)", on_request=True),
     Assumption("long-apply", "A provider's AWS session is renewed after an hour", providers.long_apply, "Keep `apply_minutes` below 60",

@@ -12,15 +12,17 @@ import boto3
 import botocore.exceptions
 import botocore.stub
 import pytest
+import yaml
 
 from deploy import DeployError, command
 from deploy.account import Account
-from deploy.prove import installer, removal, report, steps, table, trial_settings
-from deploy.prove.checks import audit, denials, monitoring, tasks
+from deploy.prove import absent_objects, installer, removal, report, steps, table, trial_settings
+from deploy.prove.checks import audit, denials, monitoring, providers, tasks
 from deploy.prove.results import NotHeld, NotTried
 from deploy.prove.table import Assumption
 from deploy.prove.trial import Trial
 from deploy.settings import parse, save
+from local.stack import ROOT
 
 NAME, ACCOUNT, SESSION = "prove0123abcd", "111122223333", "alice.liddell"
 CALLER = f"arn:aws:sts::{ACCOUNT}:assumed-role/Wonderland/{SESSION}"
@@ -171,6 +173,39 @@ def test_a_plan_that_ends_before_its_cancellation_refutes_nothing(status, code, 
     trial = mock.MagicMock(**{"tasks.side_effect": [[{"lastStatus": status}], [{"lastStatus": "STOPPED", "stopCode": code}]]})
     with pytest.raises(outcome) if outcome else contextlib.nullcontext():
         tasks.cancel(trial)
+
+
+def test_the_sample_tries_each_kind_of_lookup():
+    kinds = yaml.safe_load((ROOT / "shared/core/catalog/lookups.yaml").read_text())["kinds"]
+    calls = {name: "{service}:{operation}".format(**kind["call"]) for name, kind in kinds.items() if "call" in kind}
+    references = absent_objects.references()
+    assert {*references, *absent_objects.NEW_NAMES, absent_objects.REMARKED} == set(calls), "add it to deploy/prove/absent_objects.py"
+    assert len(set(references.values())) == len(references), "a finding could stand for two kinds"
+    assert {kind: call for kind, (_, call) in absent_objects.NEW_NAMES.items()}.items() <= calls.items()
+
+
+@pytest.mark.parametrize(("problems", "fields", "error", "verdict"), [
+    ({}, {}, "", None),
+    ({"queue": None}, {"apply_warnings": {"unanswered_lookups": 1}}, "sqs:ListQueues: AccessDenied", "queue; .*: 1; sqs:ListQueues: AccessDenied$"),
+    ({"role": None, "key": "unusable Disabled"}, {}, "", "missing: key, role; .*: 0$"),
+    ({"record": "taken"}, {}, "", "missing: record; "),
+    ({}, {"apply_warnings": {"unanswered_lookups": 1}}, "ecs:DescribeServices: no response", "missing: ecs-service; "),
+    ({}, {"apply_warnings": {"unanswered_lookups": 2}}, "", "missing: none; .*: 2$"),
+    ({}, {"judgement": {"relies_on": f"bucket `{NAME}-contents`"}}, "", "missing: bucket-contents; ")])
+def test_lookups_hold_only_if_each_kind_is_missing(trial, tmp_path, monkeypatch, problems, fields, error, verdict):
+    places = absent_objects.references() | {"record": ("aws_route53_record.sample", "name")}
+    findings = [{"reason": "apply-may-fail" if problem == "taken" else "reference-broken", "address": places[kind][0],
+                 "path": f"{places[kind][1]} names 0123456789ab {problem}"}
+                for kind, problem in (dict.fromkeys(absent_objects.references(), "missing") | problems).items() if problem]
+    run = {"id": RUN, "guardrails": {"findings": findings, "findings_total": len(findings)},
+           "judgement": {"relies_on": f"bucket `{NAME}-contents` (does not exist yet)"}} | fields
+    one = mock.Mock(folder=tmp_path, **{"expect.return_value": run, "log.return_value": [f"plangate: not checked with {error}" if error else "Plan: 1 to add"]})
+    monkeypatch.setattr(trial, "runs", lambda _: contextlib.nullcontext(one))
+    monkeypatch.setattr(providers, "_use_engine", mock.Mock())
+
+    with pytest.raises(NotHeld, match=verdict) if verdict else contextlib.nullcontext():
+        providers.lookups(trial)
+    one.run.assert_called_once_with(tmp_path, "--plan-only")
 
 
 def alarms(*states):

@@ -142,7 +142,8 @@ def test_the_whole_command_without_a_clone(stack, tmp_path):
             (stack.directory / "mirror").symlink_to(tools.MIRROR)
             clone.variables["PLANGATE_PROVIDER_MIRROR"] = str(tools.MIRROR)
         (stack.directory / "task-delay").write_text("2")  # so that a plan cannot end before it is canceled
-        rest = [each.name for each in table.TABLE if not each.on_request and (has_provider or each.name not in ("aws-provider", "mapped-role", "function"))]
+        left_out = () if has_provider else ("aws-provider", "mapped-role", "function", "lookups")
+        rest = [each.name for each in table.TABLE if not each.on_request and each.name not in left_out]
         screen = clone.types(f"{prove} --only {' '.join(rest)} --also identity-token", [("Begin?", "yes")])
     results = {name: result for result, name in re.findall(r"^(held|not held|not tried) +\d+ s  ([\w-]+):", screen, re.MULTILINE)}
     held = [each.name for each in table.TABLE if each.name in (*rest, "identity-token") and not each.only_aws]

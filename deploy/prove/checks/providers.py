@@ -5,6 +5,7 @@ import os
 import platform
 import re
 import time
+from typing import Any
 
 from ci import install as downloads
 
@@ -13,13 +14,14 @@ from ...container import engines
 from ...install import roles
 from ...onboard import CommandFailed
 from ...try_out.steps import ENDED, WAITING, TryOut
-from .. import samples, trial_settings
+from .. import absent_objects, samples, trial_settings
 from ..results import NotHeld, NotTried
 from ..trial import Trial
 from ..trial_settings import AUDIENCE, PLAIN, WIDE
 
 # A session of a role that another role has assumed lasts an hour.
 LONG_MINUTES = 65
+NOT_CHECKED = re.compile(r"plangate: not checked with (\w+:\w+): (.*)")
 
 
 def _use_engine(trial: Trial, one: TryOut) -> None:
@@ -106,6 +108,39 @@ def function(trial: Trial) -> str:
         one.expect(again, "no_changes")
         one.applied(one.run(folder, "--destroy"))
     return "applied, planned again without changes, and destroyed"
+
+
+def lookups(trial: Trial) -> str:
+    """A plan that names only objects which cannot exist, so the answer to each lookup is known."""
+    account = trial.account
+    names = absent_objects.names(trial.name, account.partition, account.region, account.number)
+    with trial.runs(WIDE) as one:
+        _use_engine(trial, one)
+        text = samples.with_resources(account.region, absent_objects.resources(names))
+        planned = one.expect(one.run(samples.write(one.folder, text), "--plan-only"), "planned")
+        errors = sorted({(found[1], found[2]) for line in one.log(planned["id"], "plan") if (found := NOT_CHECKED.search(line))})
+
+    kinds = _kinds_not_missing(planned, {call for call, _ in errors})
+    unanswered = planned.get("apply_warnings", {}).get("unanswered_lookups", 0)
+    if not kinds and not unanswered:
+        return "each kind of lookup found that its object does not exist"
+    if not unanswered and planned["guardrails"]["findings_total"] > len(planned["guardrails"]["findings"]):
+        raise NotTried("the run has more findings than its record keeps")
+    causes = "".join(f"; {call}: {why}" for call, why in errors)
+    raise NotHeld(f"these kinds were not reported as missing: {', '.join(kinds) or 'none'}; lookups without an answer: {unanswered}{causes}")
+
+
+def _kinds_not_missing(run: dict[str, Any], failed_calls: set[str]) -> list[str]:
+    """The path of a finding is `ATTRIBUTE names DIGEST PROBLEM`."""
+    findings = [(each["reason"], each.get("address"), each.get("path", "").split(" ")) for each in run["guardrails"]["findings"]]
+    missing = {(address, words[0]) for reason, address, words in findings if reason == "reference-broken" and words[-1] == "missing"}
+    taken = {address for _, address, words in findings if words[-1] == "taken"}
+
+    kinds = [kind for kind, place in absent_objects.references().items() if place not in missing]
+    kinds += [kind for kind, (address, call) in absent_objects.NEW_NAMES.items() if address in taken or call in failed_calls]
+    if absent_objects.REMARK not in run.get("judgement", {}).get("relies_on", ""):
+        kinds.append(absent_objects.REMARKED)
+    return sorted(kinds)
 
 
 def identity_token(trial: Trial) -> str:
