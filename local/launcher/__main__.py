@@ -19,16 +19,16 @@ def follow_owner():
 def main():
     """Installs every supplement, then runs the emulator."""
     from . import (
-        assume_role, authorize, caches, conditions, cookies, definitions, encryption, failures, foreign_buckets, foreign_tables, function_variables, functions,
-        identity_tokens, imported_keys, indexes, invocations, keys, mfa, mfa_sessions, models, node_groups, object_lock, organization, pass_role, proxy,
-        recovery, registry, request, resources, restored_ids, role_paths, route_settings, security_groups, server, services, stored_objects, streams, tasks,
-        template_conditions, templates, variables, workflow, writes)
+        absent_names, assume_role, authorize, caches, conditions, cookies, definitions, encryption, failures, foreign_buckets, foreign_tables,
+        function_variables, functions, identity_tokens, imported_keys, indexes, invocations, keys, mfa, mfa_sessions, models, node_groups, object_lock,
+        organization, pass_role, proxy, recovery, registry, request, resources, restored_ids, role_paths, route_settings, security_groups, server, services,
+        stored_objects, streams, tasks, template_conditions, templates, variables, workflow, writes)
 
     for supplement in (
             caches, server, request, resources, conditions, variables, authorize, assume_role, foreign_buckets, pass_role, definitions, functions, tasks,
             workflow, invocations, streams, templates, failures, models, mfa, recovery, writes, imported_keys, stored_objects, security_groups, registry,
             object_lock, route_settings, proxy, identity_tokens, cookies, template_conditions, mfa_sessions, role_paths, encryption, organization,
-            restored_ids, node_groups, services, indexes, keys, foreign_tables, function_variables):
+            restored_ids, node_groups, services, indexes, keys, foreign_tables, function_variables, absent_names):
         supplement.install()
     if os.environ.pop("LOCAL_FOLLOW_OWNER", ""):
         follow_owner()
