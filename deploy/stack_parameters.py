@@ -16,6 +16,10 @@ LONGEST = 4096
 BOUNDARY = "PermissionsBoundaryArn"
 
 
+def has_own_function(spec: dict[str, Any]) -> bool:
+    return any((spec.get(field) or {}).get("binding") in OWN_FUNCTION for field in ("reviewer", "warning_model"))
+
+
 def state_key(spec: dict[str, Any], told: dict[str, Any]) -> dict[str, str]:
     """The parameter with the key of the state. A document decides, because a state does not move when the settings change."""
     if key := ((spec or told).get("state") or {}).get("key"):
@@ -54,7 +58,7 @@ def for_counting(spec: dict[str, Any], told: dict[str, Any]) -> dict[str, str]:
     return {**credentials(spec), **kept_states.parameters(spec),
             "EstatePlanRoleArn": estate.get("plan_role", ""), "EstateApplyRoleArn": estate.get("apply_role", ""),
             "BesideStateArns": "some" if beside.shared_state(spec) else "", "SignReceipts": "ENABLED" if "approvers" in told else "DISABLED",
-            "ReviewerCodePrefix": "some" if spec.get("reviewer", {}).get("binding") in OWN_FUNCTION else "", **told.get("parameters", {})}
+            "ReviewerCodePrefix": "some" if has_own_function(spec) else "", **told.get("parameters", {})}
 
 
 def derived(account: Account, gate: dict[str, str], planes: list[ControlPlane], spec: dict[str, Any],
@@ -75,6 +79,6 @@ def derived(account: Account, gate: dict[str, str], planes: list[ControlPlane], 
         if len(found.setdefault(name, value)) > LONGEST:
             raise DeployError(f"the parameter {name} would be longer than {LONGEST} characters: set it yourself in the workspace's `parameters`, using `*` "
                               "wildcards to shorten the list")
-    if given.get("ReviewerCodePrefix") or spec.get("reviewer", {}).get("binding") in OWN_FUNCTION:
+    if given.get("ReviewerCodePrefix") or has_own_function(spec):
         found.update(ReviewerCodeBucket=gate["CodeBucket"], ReviewerCodePrefix=gate["CodePrefix"], ReviewerArchitecture=gate["Architecture"])
     return found

@@ -5,7 +5,7 @@ from typing import Any
 
 # The settings decide these alone: once a line is removed, the field has its default again.
 OWNED = {"engine": dict, "policy": str, "plan_expiry_seconds": int, "secrets": list, "slack": dict, "reads": list, "output_readers": list,
-         "plan_reads": list, "pull_requests": dict, "automatic_approval": bool, "reviewer": dict}
+         "plan_reads": list, "pull_requests": dict, "automatic_approval": bool, "reviewer": dict, "warning_model": dict}
 # These stay as they are while the settings omit them.
 OPTIONAL = {"apply_ahead_minutes": int, "apply_minutes": int, "automatic_approval_budget": dict, "aws_roles": list, "backend": dict, "beside": dict,
             "confirm_applies": bool, "default_region": str, "distinct_approver": bool, "drift_hours": int, "environment": list, "estate": dict,

@@ -19,6 +19,7 @@ from .checkout import Checkout
 from .progress import some_of
 
 NAMES = "a name must start with a letter, and can contain letters, digits and hyphens"
+PROFILE_AREAS = ("apac", "au", "ca", "eu", "global", "jp", "us", "us-gov")
 
 
 def settings(ask: Ask, written: dict[str, Any], here: Checkout | None = None) -> Settings:
@@ -55,7 +56,7 @@ def settings(ask: Ask, written: dict[str, Any], here: Checkout | None = None) ->
     if with_programs or not trial:
         begun["image"] |= tools(ask, with_programs)
     if not trial:
-        _production(ask, begun, common)
+        _production(account, ask, begun, common)
 
     _reviews(ask, begun)
     place = _approval_place(ask, begun)
@@ -127,13 +128,31 @@ def _approval_place(ask: Ask, begun: dict[str, Any]) -> str:
     return place
 
 
-def _production(ask: Ask, begun: dict[str, Any], common: dict[str, Any]) -> None:
+def _production(account: Account, ask: Ask, begun: dict[str, Any], common: dict[str, Any]) -> None:
     """Adds the answers for which a trial has defaults. `common` are the settings of all workspaces."""
     parameters = begun["parameters"]
     if "reviewer" not in begun["workspace_defaults"] and (sets := _rule_sets(ask)):
         common.setdefault("reviewer", {"binding": "rules", "sets": sets})
         common.setdefault("automatic_approval", True)
+    if "warning_model" not in begun["workspace_defaults"] and (model := _warning_model(ask)):
+        common.setdefault("warning_model", {"binding": "bedrock", "model": model})
+        allowed = [*parameters.get("ReviewModelArns", "").split(","), *model_arns(account.partition, account.region, account.number, model)]
+        parameters["ReviewModelArns"] = ",".join(dict.fromkeys(filter(None, allowed)))
     parameters |= _alarms(ask)
+
+
+def _warning_model(ask: Ask) -> str:
+    say("A language model on Bedrock can warn when it expects a plan without findings to fail (docs/guides/language-model.md#let-a-model-warn).")
+    say("  It reads the redacted plan, usually 2,000 to 20,000 tokens. At $3 per million tokens, that costs 1 to 6 cents a plan")
+    return ask("Bedrock model or inference profile id, or none", r"|[a-z0-9-]+\.[a-z0-9.:-]+", "enter an id from the Bedrock console, not an ARN")
+
+
+def model_arns(partition: str, region: str, account: str, model: str) -> list[str]:
+    """An inference profile has the id of its model after an area, and calls that model in several regions."""
+    area, _, inner = model.partition(".")
+    if area not in PROFILE_AREAS:
+        return [f"arn:{partition}:bedrock:{region}::foundation-model/{model}"]
+    return [f"arn:{partition}:bedrock:{region}:{account}:inference-profile/{model}", f"arn:{partition}:bedrock:*::foundation-model/{inner}"]
 
 
 def _issuer(ask: Ask) -> str:

@@ -93,7 +93,7 @@ def reload(administrator: onboard.Administrator, workspaces: list[Workspace]) ->
     """Reads the documents again. Returns the workspaces whose stacks no longer fit them."""
     def inputs(workspace: Workspace) -> list[Any]:
         fields = {field: workspace.spec.get(field) or None for field in STACK_FIELDS}
-        fields["reviewer"] = (fields["reviewer"] or {}).get("binding") in stack_parameters.OWN_FUNCTION
+        fields["reviewer"] = stack_parameters.has_own_function(workspace.spec)
         return [fields, live_states(workspace, workspaces), plan_reads.own_state("", workspace.spec)]
 
     before = [inputs(each) for each in workspaces]

@@ -325,3 +325,13 @@ def test_a_release_that_lacks_a_file_is_refused_before_the_first_question(tmp_pa
     monkeypatch.setattr(command, "WORK", tmp_path)
     with pytest.raises((DeployError, DownloadError), match=refusal):
         command.main(parser_for_make("deploy.install"))
+
+
+@pytest.mark.parametrize(("answer", "arns"), [
+    ("", []),
+    ("maker.model-v1:0", [f"{REGION}::foundation-model/maker.model-v1:0"]),
+    ("eu.maker.model-v1:0", [f"{REGION}:{NUMBER}:inference-profile/eu.maker.model-v1:0", "*::foundation-model/maker.model-v1:0"])])
+def test_a_model_warns_only_if_one_is_named(answered, answer, arns):
+    settings = answered([PRODUCTION, ("IAM policy", "PowerUserAccess"), ("Bedrock model", answer)], {"workspaces": {"a": dict(PLAIN)}})
+    assert settings.workspace("a").get("warning_model") == ({"binding": "bedrock", "model": answer} if answer else None)
+    assert settings.parameters.get("ReviewModelArns", "") == ",".join(f"arn:aws:bedrock:{arn}" for arn in arns)

@@ -23,6 +23,7 @@ def test_every_failure_but_the_conclusions_own_leads_to_the_conclusion_or_to_a_p
     assert ends.pop("Guard") == [(["NotAdmitted", "Frozen"], "Admit"), (everything, "Conclude")]
     assert ends.pop("Authorize") == [(["NotApproved", "Frozen"], "RequestApproval"), (["NotAdmitted"], "Admit"), (["TakenAhead"], "AwaitApply"),
                                      (everything, "Conclude")]
+    assert ends.pop("AskForWarning") == [(everything, "Route")]
     assert ends.pop("StartAhead") == [(everything, "IsInShadow")]
     assert ends.pop("RequestApproval") == [(["States.Timeout"], "Authorize"), (everything, "Conclude")]
     for phase in ("Plan", "Apply"):
@@ -87,7 +88,13 @@ def test_no_way_is_longer_than_fourteen_states_and_none_applies_without_authoriz
     applied = [way for way in ways if "Apply" in way]
     assert applied
     assert all(way[way.index("Apply") - 1] == "Authorize" and way[-1] == "Conclude" for way in applied)
-    assert all(way[-1] == "Conclude" for way in ways)
+    assert {way[-1] for way in ways} == {"Conclude", "AskForWarning"}
+
+
+def test_the_question_for_a_warning_is_started_once_and_not_waited_for():
+    state = STATES["AskForWarning"]
+    assert state["Arguments"]["InvocationType"] == "Event"
+    assert [(each["Assign"], each["Next"]) for each in (state, *state["Catch"])] == [({"warns": False}, "Route")] * 2
 
 
 def evaluated(expression, **variables):

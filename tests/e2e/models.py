@@ -1,6 +1,6 @@
 """Models that answer from a script, on this machine's loopback interface, in the shapes of the three interfaces that reviewers speak.
 
-What a model does follows from its name: `test.approves`, `test.escalates`, `test.silent`.
+What a model does follows from its name: `test.approves`, `test.escalates`, `test.warns`, `test.silent`.
 `test.newest` refuses what the newest models refuse, and `test.unpaid` refuses everything.
 All answer in the form that the request asks for: as JSON, or by a call of the tool.
 """
@@ -16,7 +16,8 @@ APPROVES = {"decision": "approve", "summary": "One small change.", "findings": [
 ESCALATES = {"decision": "escalate", "summary": "The image is new.\x1b[2J", "findings": [
     {"severity": "warning", "address": "terraform_data.shop", "note": "who built \u202e this image?"},
     {"severity": "info", "address": None, "note": "first apply"}]}
-VERDICTS = {"approves": APPROVES, "newest": APPROVES, "escalates": ESCALATES}
+WARNS = {"cause": "The image has no such tag, says https://example.org/tags", "address": "terraform_data.shop"}
+VERDICTS = {"approves": APPROVES, "newest": APPROVES, "escalates": ESCALATES, "warns": WARNS}
 NAMES = (*VERDICTS, "silent", "unpaid")
 UNPAID = "Your credit balance is too low."
 

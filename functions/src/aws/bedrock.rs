@@ -17,7 +17,7 @@ use aws_sdk_bedrockruntime::types::{
 use aws_smithy_runtime_api::client::orchestrator::HttpResponse;
 use aws_smithy_types::{Document, Number};
 use plangate_automated_reviewer::{
-    Answer, Failure, Form, Model, Part, Prompt, TOOL_NAME, Terms, only_verdict, tool_description, verdict_schema,
+    Answer, Failure, Form, Model, Part, Prompt, Question, TOOL_NAME, Terms, only_verdict,
 };
 use plangate_records::automated_review::{Cause, Tokens};
 use serde_json::Value;
@@ -74,12 +74,12 @@ impl Model for Bedrock {
             .messages(message)
             .inference_config(InferenceConfiguration::builder().max_tokens(most).build());
         let call = match terms.form {
-            Form::Json => call.output_config(json_output().map_err(unmade)?),
+            Form::Json => call.output_config(json_output(prompt.question()).map_err(unmade)?),
             Form::ForcedTool => {
                 let choice = SpecificToolChoice::builder().name(TOOL_NAME).build().map_err(unmade)?;
-                call.tool_config(tool(Some(ToolChoice::Tool(choice))).map_err(unmade)?)
+                call.tool_config(tool(prompt.question(), Some(ToolChoice::Tool(choice))).map_err(unmade)?)
             }
-            Form::Tool => call.tool_config(tool(None).map_err(unmade)?),
+            Form::Tool => call.tool_config(tool(prompt.question(), None).map_err(unmade)?),
         };
         let answer = call.customize().config_override(config).send().await;
         answer.map(|answer| read(&answer, terms.form)).map_err(|error| {
@@ -90,24 +90,24 @@ impl Model for Bedrock {
     }
 }
 
-/// The verdict's tool. Without a choice, the model decides whether it calls the tool.
-fn tool(choice: Option<ToolChoice>) -> Result<ToolConfiguration, BuildError> {
+/// The answer's tool. Without a choice, the model decides whether it calls the tool.
+fn tool(question: Question, choice: Option<ToolChoice>) -> Result<ToolConfiguration, BuildError> {
     // Amazon Nova does not support this keyword at the top. The verdict is checked for further fields anyway.
-    let mut schema = verdict_schema();
+    let mut schema = question.schema();
     if let Some(keywords) = schema.as_object_mut() {
         keywords.remove("additionalProperties");
     }
     let tool = ToolSpecification::builder()
         .name(TOOL_NAME)
-        .description(tool_description())
+        .description(question.tool_description())
         .input_schema(ToolInputSchema::Json(document(&schema)))
         .build()?;
     ToolConfiguration::builder().tools(Tool::ToolSpec(tool)).set_tool_choice(choice).build()
 }
 
-/// The verdict's schema for the whole answer.
-fn json_output() -> Result<OutputConfig, BuildError> {
-    let schema = JsonSchemaDefinition::builder().name(TOOL_NAME).schema(verdict_schema().to_string()).build()?;
+/// The schema for the whole answer.
+fn json_output(question: Question) -> Result<OutputConfig, BuildError> {
+    let schema = JsonSchemaDefinition::builder().name(TOOL_NAME).schema(question.schema().to_string()).build()?;
     let format = OutputFormat::builder()
         .r#type(OutputFormatType::JsonSchema)
         .structure(OutputFormatStructure::JsonSchema(schema))

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use aws_sdk_bedrockruntime::config::{BehaviorVersion, Credentials, Region};
 use aws_sdk_bedrockruntime::{Client, Config};
-use plangate_automated_reviewer::{Answer, Failure, Form, Live, Model, Prompt, Submission, Terms, ask, verdict_schema};
+use plangate_automated_reviewer::{Answer, Failure, Form, Live, Model, Prompt, Question, Submission, Terms, ask};
 use plangate_records::automated_review::{Cause, Tokens};
 use plangate_records::settings::reviewer::Budgets;
 use plangate_test_support::{Reply, Server, raw};
@@ -14,7 +14,8 @@ use super::bedrock::Bedrock;
 
 const VERDICT: &str = r#"{"decision":"approve","findings":[],"summary":"Tags only."}"#;
 const READ: &str = r#"{"decision":"approve","reasoning":"Tags only.","findings":[]}"#;
-const SUBMISSION: Submission<'_> = Submission { projection: b"{}", policy: "prose", account: "" };
+const SUBMISSION: Submission<'_> =
+    Submission { projection: b"{}", policy: "prose", account: "", question: Question::Verdict };
 
 fn call(name: &str) -> Value {
     json!({"toolUse": {"toolUseId": "t-1", "name": name, "input": serde_json::from_str::<Value>(VERDICT).unwrap()}})
@@ -66,7 +67,7 @@ async fn the_tool_is_forced_and_its_call_is_the_answer() {
     assert_eq!(body["toolConfig"]["tools"].as_array().unwrap().len(), 1);
     let mut schema = body["toolConfig"]["tools"][0]["toolSpec"]["inputSchema"]["json"].clone();
     assert_eq!(schema.as_object_mut().unwrap().insert("additionalProperties".to_owned(), false.into()), None);
-    assert_eq!(schema, verdict_schema());
+    assert_eq!(schema, Question::Verdict.schema());
     assert_eq!(body["inferenceConfig"], json!({"maxTokens": 900}));
     let text = body["messages"][0]["content"][0]["text"].as_str().unwrap();
     assert!(text.contains("prose") && text.contains("BEGIN projection"));
@@ -86,7 +87,7 @@ fn newest_claude(request: &Value) -> Reply {
     let format = &request["outputConfig"]["textFormat"];
     assert_eq!(format["type"], "json_schema");
     let schema = format["structure"]["jsonSchema"]["schema"].as_str().unwrap();
-    assert_eq!(serde_json::from_str::<Value>(schema).unwrap(), verdict_schema(), "the schema is a text");
+    assert_eq!(serde_json::from_str::<Value>(schema).unwrap(), Question::Verdict.schema(), "the schema is a text");
     let thinking = json!({"reasoningContent": {"reasoningText": {"text": "", "signature": "c2ln"}}});
     said(json!([thinking, {"text": VERDICT}]), "end_turn")
 }

@@ -65,6 +65,7 @@ impl Reviewer for InFunction<'_> {
             projection: Digest::of(submission.projection),
             policy: submission.policy.to_owned(),
             reviewer: self.binding.clone(),
+            question: submission.question,
         };
         let Ok(request) = serde_json::to_vec(&request) else { return Report::escalated(Cause::FunctionUnavailable) };
         let seconds = self.binding.model().map_or(0, |(_, budgets)| budgets.seconds);

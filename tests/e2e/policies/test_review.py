@@ -115,6 +115,24 @@ def test_in_shadow_mode_a_person_decides_without_the_verdict_and_both_are_compar
     assert [(each["run"], each["verdict"], each["decision"]) for each in compared["differences"]] == [(run.id, "approve", "reject")]
 
 
+@pytest.mark.parametrize("binding", ["bedrock", "anthropic"])
+def test_a_models_warning_is_shown_as_a_guess_and_decides_nothing(models, world, reviewed, binding):
+    ours = reviewed("escalates", automatic_approval=False, template=REVIEWER)
+    world.model_key(ours)
+    keyed = {"key_parameter": ours.model_key, "base_url": models.address} if binding == "anthropic" else {}
+    ours.change(warning_model={"binding": binding, "model": "test.warns", **keyed})
+    run = ours.waiting()
+
+    def warning():
+        return run.world.person("bob").cli("show", run.id).json["run"].get("model_warning")
+
+    wait_until(warning, "a warning")
+    assert warning() == {"address": "terraform_data.shop", "cause": "The image has no such tag, says (removed)"}
+    assert models.asked(ours.marker) == []
+    run.approve()
+    run.ended_well("applied")
+
+
 @pytest.mark.parametrize("binding", ["anthropic", "openai-compatible"])
 def test_a_reviewer_with_a_key_stands_in_a_function_of_its_workspace(models, world, reviewed, binding):
     ours = reviewed("escalates", template=REVIEWER)

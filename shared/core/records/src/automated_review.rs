@@ -6,6 +6,7 @@
 pub mod advice;
 pub mod reviewed_plan;
 pub mod verdict;
+pub mod warning;
 
 use plangate_base::coded_enum;
 use plangate_base::digest::Digest;

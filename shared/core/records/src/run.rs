@@ -51,6 +51,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::automated_review::ReviewRecord;
+use crate::automated_review::warning::ModelWarning;
 use crate::failure::FailureReason;
 use crate::protocol::approvers::ApproversSummary;
 use crate::protocol::receipt::{Isolation, OutsideWrite, PhaseFailure, StateLockEvidence};
@@ -65,6 +66,7 @@ use crate::run::provenance::Provenance;
 use crate::run::recall::Recalls;
 use crate::run::state_tracker::{ExternalChange, ObservedState, StateComparison};
 use crate::settings::history::RecordedSpec;
+use crate::settings::reviewer::ReviewerBinding;
 use crate::settings::workspace::Engine;
 use crate::state::{StateIdentity, UnsavedState};
 
@@ -434,6 +436,10 @@ pub struct Run {
     /// What could interrupt the apply, besides the findings. Absent before record format 6.
     #[serde(skip_serializing_if = "ApplyWarnings::is_empty", default)]
     pub apply_warnings: Box<ApplyWarnings>,
+    /// A language model's guess at what will fail, if the workspace has a `warning_model`. It decides nothing, and its absence
+    /// says nothing.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub model_warning: Option<Box<ModelWarning>>,
     /// What the files of the configuration tell besides the plan. Absent before record format 8.
     #[serde(skip_serializing_if = "ConfigurationNotes::is_empty", default)]
     pub configuration_notes: Box<ConfigurationNotes>,
@@ -734,6 +740,18 @@ impl Run {
         let in_shadow_mode = self.pinned.as_ref().is_some_and(|pinned| pinned.spec.shadow_review);
         let eligible = self.guardrails.as_ref().is_some_and(|outcome| outcome.eligible);
         in_shadow_mode && eligible && !self.is_preview()
+    }
+
+    /// The model to ask what will fail. It is asked only while someone can still act on a warning, and only about a plan without
+    /// findings (`R36`). In shadow mode, a warning would spoil the comparison.
+    pub fn warning_model(&self) -> Option<&ReviewerBinding> {
+        let spec = &self.pinned.as_ref()?.spec;
+        let eligible = self.guardrails.as_ref().is_some_and(|outcome| outcome.eligible);
+        let is_early = match self.kind {
+            Kind::PlanOnly => self.pull_request_id().is_some() && self.checked_run().is_none(),
+            Kind::Applicable => !self.has_merged_plan() && self.kept_run().is_none(),
+        };
+        spec.warning_model.as_ref().filter(|_| eligible && is_early && !spec.shadow_review)
     }
 
     /// Whether the run waits for a decision, and the last quarter of the time for that has begun.

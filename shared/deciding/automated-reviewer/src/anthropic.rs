@@ -15,7 +15,7 @@ use crate::ask::Model;
 use crate::failure::Failure;
 use crate::http::{join, merged, post};
 use crate::network::Network;
-use crate::prompt::{Prompt, TOOL_NAME, tool_description, verdict_schema};
+use crate::prompt::{Prompt, TOOL_NAME};
 use crate::terms::{Form, Terms};
 
 const ADDRESS: &str = "https://api.anthropic.com";
@@ -72,13 +72,12 @@ impl Model for Anthropic {
             "messages": [{ "role": "user", "content": prompt.user() }],
         });
         let tool = |choice: Value| {
-            let tool =
-                json!({ "name": TOOL_NAME, "description": tool_description(), "input_schema": verdict_schema() });
+            let tool = json!({ "name": TOOL_NAME, "description": prompt.question().tool_description(), "input_schema": prompt.question().schema() });
             json!({ "tools": [tool], "tool_choice": choice })
         };
         let form = match terms.form {
             Form::Json => {
-                json!({ "output_config": { "format": { "type": "json_schema", "schema": verdict_schema() } } })
+                json!({ "output_config": { "format": { "type": "json_schema", "schema": prompt.question().schema() } } })
             }
             Form::ForcedTool => tool(json!({ "type": "tool", "name": TOOL_NAME, "disable_parallel_tool_use": true })),
             Form::Tool => tool(json!({ "type": "auto", "disable_parallel_tool_use": true })),

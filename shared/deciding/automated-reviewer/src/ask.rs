@@ -133,7 +133,7 @@ pub async fn ask(
     let within = Duration::from_secs(budgets.seconds.into());
     let mut report = Report {
         model: Some(ModelRecord { requested: model.id().to_owned(), answered: None }),
-        prompt: Some(prompt_record()),
+        prompt: Some(prompt_record(submission.question)),
         ..Report::escalated(Cause::TimedOut)
     };
     let forms = model.forms();

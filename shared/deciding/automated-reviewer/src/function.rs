@@ -10,7 +10,7 @@ use plangate_records::settings::reviewer::ReviewerBinding;
 use serde::{Deserialize, Serialize};
 
 use crate::prompt::prompt_record;
-use crate::{Report, Submission};
+use crate::{Question, Report, Submission};
 
 /// The most bytes of a request: a spec's size and a little more.
 pub const REQUEST_LIMIT: usize = 96 * 1024;
@@ -39,6 +39,13 @@ pub struct ReviewRequest {
     pub policy: String,
     /// The binding to use.
     pub reviewer: ReviewerBinding,
+    /// What to ask. A verdict is not named, so that a function which an upgrade has not reached yet still gives one.
+    #[serde(skip_serializing_if = "is_verdict", default)]
+    pub question: Question,
+}
+
+fn is_verdict(question: &Question) -> bool {
+    *question == Question::Verdict
 }
 
 plangate_base::schema_tag!(pub AnswerSchema = "plangate.review-answer.v1");
@@ -117,7 +124,7 @@ impl ReviewAnswer {
         let mut report = answer.into_report();
         if report.answer.is_ok() && !same_projection {
             report.answer = Err(Cause::ProjectionDiffers);
-        } else if report.answer.is_ok() && report.prompt != Some(prompt_record()) {
+        } else if report.answer.is_ok() && report.prompt != Some(prompt_record(submission.question)) {
             report.answer = Err(Cause::PromptDiffers);
         }
         report
@@ -131,11 +138,14 @@ mod tests {
     const PROJECTION: &[u8] = b"{}";
 
     fn told(change: impl FnOnce(&mut serde_json::Value)) -> Report {
-        let report =
-            Report { prompt: Some(prompt_record()), answer: Ok("{}".to_owned()), ..Report::escalated(Cause::Refused) };
+        let report = Report {
+            prompt: Some(prompt_record(Question::Verdict)),
+            answer: Ok("{}".to_owned()),
+            ..Report::escalated(Cause::Refused)
+        };
         let mut value = serde_json::to_value(ReviewAnswer::of(report, Digest::of(PROJECTION))).unwrap();
         change(&mut value);
-        let submission = Submission { projection: PROJECTION, policy: "", account: "" };
+        let submission = Submission { projection: PROJECTION, policy: "", account: "", question: Question::Verdict };
         ReviewAnswer::read_untrusted(value.to_string().as_bytes(), &submission)
     }
 

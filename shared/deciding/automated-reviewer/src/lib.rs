@@ -13,6 +13,7 @@ mod http;
 mod network;
 mod openai;
 mod prompt;
+mod question;
 mod rules;
 mod terms;
 
@@ -27,7 +28,8 @@ pub use failure::Failure;
 pub use network::Network;
 pub use openai::OpenAi;
 pub use plangate_http::Token as Key;
-pub use prompt::{PROMPT_VERSION, Prompt, TOOL_NAME, prompt_record, tool_description, verdict_schema};
+pub use prompt::{Prompt, TOOL_NAME, prompt_record};
+pub use question::Question;
 pub use rules::Rules;
 pub use terms::{Form, Terms};
 
@@ -41,6 +43,8 @@ pub struct Submission<'a> {
     pub policy: &'a str,
     /// The account in which the plan acts, or an empty text. Only rules get it.
     pub account: &'a str,
+    /// What a model is asked. Rules always give a verdict.
+    pub question: Question,
 }
 
 /// What came of a review. It is not believed: the text of a verdict is parsed by whoever asked (`R40`).

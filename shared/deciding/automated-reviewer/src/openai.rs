@@ -13,7 +13,7 @@ use crate::ask::Model;
 use crate::failure::Failure;
 use crate::http::{join, merged, post};
 use crate::network::Network;
-use crate::prompt::{Prompt, TOOL_NAME, tool_description, verdict_schema};
+use crate::prompt::{Prompt, TOOL_NAME};
 use crate::terms::{Form, Terms};
 
 /// A model behind the chat API.
@@ -65,11 +65,10 @@ impl Model for OpenAi {
                 { "role": "user", "content": prompt.user() },
             ],
         });
-        let function =
-            || json!({ "name": TOOL_NAME, "description": tool_description(), "parameters": verdict_schema() });
+        let function = || json!({ "name": TOOL_NAME, "description": prompt.question().tool_description(), "parameters": prompt.question().schema() });
         let form = match terms.form {
             Form::Json => {
-                let schema = json!({ "name": TOOL_NAME, "strict": true, "schema": verdict_schema() });
+                let schema = json!({ "name": TOOL_NAME, "strict": true, "schema": prompt.question().schema() });
                 json!({ "response_format": { "type": "json_schema", "json_schema": schema } })
             }
             Form::ForcedTool => {

@@ -1,9 +1,12 @@
 //! The answer about a run in words, for the command line and the console.
 
 use plangate_base::display::{count, inert};
-use plangate_overview::{Fact, Judgement, NOT_COMPARED, RunContext, RunSummary, Severity, TopFinding, Weight};
+use plangate_overview::{
+    Fact, FactKind, Judgement, NOT_COMPARED, RunContext, RunSummary, Severity, TopFinding, Weight,
+};
 use plangate_records::automated_review::ReviewRecord;
 use plangate_records::automated_review::verdict;
+use plangate_records::automated_review::warning::ModelWarning;
 use plangate_records::run::confirmation::ConfirmationResult;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::wording::State;
@@ -31,12 +34,18 @@ impl RunView {
         }
     }
 
-    /// Summarizes the run with what only its readers get: other owners, and the words of the automated reviewer.
+    /// Summarizes the run with what only its readers get: other owners, and the words of reviewers and models.
     pub fn summary<'a>(&'a self, plan: Option<&'a RedactedPlanView<'a>>) -> RunSummary<'a> {
         let mut summary = RunSummary::new(&self.run, plan, self.context());
         summary.workspace = self.workspace_name.as_deref().map_or(summary.workspace, inert);
         let others = self.other_owners.iter().map(owner).chain(self.other_users.iter().map(user));
         summary.insert_after_findings(others.chain(self.run.review.iter().flat_map(objections)));
+
+        let warning = summary.facts.iter_mut().find(|fact| fact.kind == FactKind::ModelWarning);
+        if let Some((fact, ModelWarning { address, cause })) = warning.zip(self.run.model_warning.as_deref()) {
+            fact.text =
+                inert(&format!("a language model guesses, and may be wrong, that {address} will fail: {cause}"));
+        }
 
         let refused = self.refused_credential.iter();
         summary.facts.extend(refused.map(|why| Fact::new("apply waits", inert(&why.to_string()), Weight::Notice)));

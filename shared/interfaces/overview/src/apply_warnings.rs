@@ -5,7 +5,7 @@ use plangate_records::run::Run;
 use plangate_records::run::apply_warnings::LongTimeout;
 use plangate_records::run::lifecycle::Status;
 
-use crate::fact::{Fact, Weight};
+use crate::fact::{Fact, FactKind, Weight};
 
 const MAX_NAMED_TOKENS: usize = 5;
 
@@ -30,7 +30,14 @@ pub(crate) fn facts(run: &Run) -> Vec<Fact> {
             format!("not checked: {} of objects in AWS got no answer. The plan log says why", count(number, "lookup"));
         Fact::new("lookups", text, Weight::Notice)
     });
-    [warnings.long_timeout.as_ref().map(time_limit), tokens, permissions, lookups]
+    // The model's own words stay out of comments and channels, because a plan can dictate them.
+    let guess = run.model_warning.as_ref().map(|warning| {
+        let address = inert(&warning.address);
+        let text =
+            format!("a language model guesses that {address} will fail. The console and the CLI show its reason");
+        Fact::new("warning", text, Weight::Notice).with_kind(FactKind::ModelWarning)
+    });
+    [guess, warnings.long_timeout.as_ref().map(time_limit), tokens, permissions, lookups]
         .into_iter()
         .flatten()
         .collect()

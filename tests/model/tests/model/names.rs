@@ -29,6 +29,8 @@ fn the_execution_is_in_the_states_of_the_state_machine() {
     }
     // Nobody waits for this review, and it changes no run.
     assert!(states.remove("ReviewInShadow"));
+    // Nor for this question, whose answer decides nothing.
+    assert!(states.remove("AskForWarning"));
     // These are pauses, and in the model any time can pass between two steps.
     for waiting in ["AskForCapacity", "HasTurn", "WaitForCapacity", "WaitAfterRecall"] {
         assert!(states.remove(waiting));

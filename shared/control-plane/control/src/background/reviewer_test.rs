@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use plangate_api::ReviewerTest;
 use plangate_auto_approval::sample::{largest_sample, sample};
-use plangate_automated_reviewer::{Report, Submission};
+use plangate_automated_reviewer::{Question, Report, Submission};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_records::automated_review::Cause;
@@ -48,7 +48,12 @@ pub async fn test_reviewer(
     };
     let binding = within_a_test(spec.reviewer.clone());
     let reviewer = reviewers.of(workspace, run, &binding);
-    let submission = Submission { projection: projection.bytes(), policy: &spec.review_policy, account: "" };
+    let submission = Submission {
+        projection: projection.bytes(),
+        policy: &spec.review_policy,
+        account: "",
+        question: Question::Verdict,
+    };
     let answered = tokio::time::timeout(WITHIN, reviewer.review(&eligible, submission)).await;
     let report = answered.unwrap_or_else(|_| Report::escalated(Cause::TimedOut));
     let (mut review, _) = record_of(reviewer.binding(), report, submission, now);

@@ -123,6 +123,7 @@ impl<'a> Proposal<'a> {
             engine_warnings: None,
             configuration_notes: Box::default(),
             apply_warnings: Box::default(),
+            model_warning: None,
             source_lines: SourceLines::default(),
             readers: None,
             required_approvals: Vec::new(),

@@ -5,12 +5,14 @@
 //! decides. If it is one, the run is approved by the same function that records people's approvals.
 
 mod ask_once;
+mod eligible_plan;
+pub mod warning;
 
 use std::num::NonZeroU32;
 use std::time::{Duration, Instant};
 
 use plangate_auto_approval::AutomaticApproval;
-use plangate_automated_reviewer::{Report, Submission};
+use plangate_automated_reviewer::{Question, Report, Submission};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
@@ -40,9 +42,8 @@ use crate::waiting::freeze_state::active_freeze;
 use crate::workspaces::pauses;
 use crate::workspaces::pauses::WorkspacePause;
 use ask_once::ask_once;
-
-/// The most bytes of a projection that is reviewed. A larger one makes the run ineligible before (`R27`).
-pub(crate) const PROJECTION_LIMIT: u64 = 192 * 1024;
+use eligible_plan::EligiblePlan;
+pub(crate) use eligible_plan::PROJECTION_LIMIT;
 
 /// Asks the workspace's reviewer about an eligible run, records the answer, and approves the run if nothing else is missing.
 /// Called again after its answer was lost, it returns the recorded result and does not ask again.
@@ -68,26 +69,18 @@ pub async fn review(
     if let Some(route) = route {
         return Ok(Guarded::by(route, &row.run, now));
     }
-    let invalid = |error: &str| Error::RecordInvalid { what: "an auto-approvable run", error: error.to_owned() };
-    let eligible = row.run.guardrails.as_ref().and_then(Eligible::recorded);
-    let eligible = eligible.ok_or_else(|| invalid("its policy checks do not allow auto-approval"))?;
-    let pinned = row.run.pinned.as_ref().ok_or_else(|| invalid("it was not prepared"))?;
-    let recorded = row.run.projection.as_ref().ok_or_else(|| invalid("it has no redacted plan"))?;
-    let object = objects.get(&recorded.object.key, None, PROJECTION_LIMIT).await?;
-    let projection = object.ok_or_else(|| invalid("its redacted plan is missing"))?.bytes;
-    if Digest::of(&projection) != recorded.object.digest {
-        return Err(invalid("its redacted plan does not match the recorded digest"));
-    }
+    let EligiblePlan { eligible, spec, projection } = EligiblePlan::load(objects, &row.run).await?;
 
     let started = Instant::now();
-    let reviewer = reviewers.of(&row.run.workspace, run, &pinned.spec.reviewer);
+    let reviewer = reviewers.of(&row.run.workspace, run, &spec.reviewer);
     let account = common_account(&row.run.providers, row.run.account());
-    let submission = Submission { projection: &projection, policy: &pinned.spec.review_policy, account };
+    let submission =
+        Submission { projection: &projection, policy: &spec.review_policy, account, question: Question::Verdict };
     let report = ask_once(store, &*reviewer, &row.run, &eligible, submission, now).await?;
     // A model takes seconds. The time of the record is the time after its answer.
     let now = after(now, started.elapsed());
     let (mut record, verdict) = record_of(reviewer.binding(), report, submission, now);
-    record.rules = pinned.spec.reviewer.rules().map(|rules| rules.digest());
+    record.rules = spec.reviewer.rules().map(|rules| rules.digest());
 
     if in_shadow {
         shadow_reviews::record(store, &row.run, record).await?;

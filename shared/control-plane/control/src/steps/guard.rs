@@ -55,6 +55,9 @@ pub struct Guarded {
     /// Whether the reviewer examines the run while the person decides.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub in_shadow: bool,
+    /// Whether a model is asked what will fail, while the run goes on.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub warns: bool,
     /// The task to start before a person is asked, if any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ahead: Option<TaskAhead>,
@@ -66,7 +69,8 @@ impl Guarded {
         let seconds_left = run.plan.as_ref().map_or(1, |plan| now.seconds_until(plan.expires_at)).max(1);
         let in_shadow = route == Route::Ask && run.is_reviewed_in_shadow();
         let ahead = if matches!(route, Route::Ask | Route::Review) { TaskAhead::of(run, now) } else { None };
-        Self { route, seconds_left, in_shadow, ahead }
+        let warns = matches!(route, Route::Ask | Route::Planned) && run.warning_model().is_some();
+        Self { route, seconds_left, in_shadow, warns, ahead }
     }
 }
 

@@ -38,7 +38,8 @@ async fn report(
 ) -> Result<Report, Cause> {
     let (model, budgets) = model(keys, &request.reviewer, surroundings.network()).await?;
     let projection = projection(objects, workspace, request).await?;
-    let submission = Submission { projection: &projection, policy: &request.policy, account: "" };
+    let submission =
+        Submission { projection: &projection, policy: &request.policy, account: "", question: request.question };
     Ok(ask(&*model, &submission, &budgets, surroundings).await)
 }
 

@@ -97,6 +97,11 @@ pub(crate) fn question_key(run: &RunId) -> Key {
     Key::new(format!("AUTO#{run}"), "ASKED")
 }
 
+/// The key of the question what will fail in a run. Only `review` can write it.
+pub(crate) fn warning_question_key(run: &RunId) -> Key {
+    Key::new(format!("AUTO#{run}"), "ASKED#WARNING")
+}
+
 /// The key of the last event of an audit chain.
 pub(crate) fn chain_head_key(chain: &Chain) -> Key {
     Key::new(format!("CHAIN#{chain}"), "HEAD")

@@ -5,3 +5,4 @@ pub(crate) mod review_workspace;
 pub(crate) mod reviewers;
 pub(crate) mod rule_sets;
 pub(crate) mod shadow_reviews;
+mod warnings;

@@ -146,6 +146,16 @@ impl ReviewerBinding {
         }
     }
 
+    /// Checks the `warning_model` of workspace `id`.
+    pub(super) fn validate_for_warnings(&self, id: &WorkspaceId) -> Result<(), SpecError> {
+        const FIELD: &str = "warning_model";
+        require(FIELD, self.model().is_some(), "must have the binding `bedrock`, `anthropic` or `openai-compatible`")?;
+        self.validate(id).map_err(|SpecError { field, problem }| {
+            let field = field.trim_start_matches("reviewer.");
+            SpecError { field: FIELD, problem: format!("is invalid: `{field}` {problem}") }
+        })
+    }
+
     /// Checks the binding of workspace `id`.
     pub(super) fn validate(&self, id: &WorkspaceId) -> Result<(), SpecError> {
         if let Self::Rules { modules, .. } = self {

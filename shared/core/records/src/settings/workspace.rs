@@ -390,6 +390,11 @@ pub struct WorkspaceSpec {
     #[serde(default, skip_serializing_if = "String::is_empty")]
     #[schemars(length(max = LONGEST_REVIEW_POLICY), pattern(r"^[^\u0000-\u0008\u000b-\u001f\u007f-\u009f]*$"))]
     pub review_policy: String,
+    /// A language model that is asked what will fail in a plan without findings, in the form of `reviewer`. Its warning decides
+    /// nothing. If omitted, and in shadow mode, no model is asked. See docs/guides/language-model.md#let-a-model-warn.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(extend("properties" = { "binding": { "enum": ["bedrock", "anthropic", "openai-compatible"] } }))]
+    pub warning_model: Option<ReviewerBinding>,
     /// The Slack channel in which this workspace's runs are posted and can be approved. If omitted, they are not
     /// posted. See docs/guides/slack.md#cards-and-buttons.
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -513,6 +518,7 @@ impl WorkspaceSpec {
                 slack: self.slack.clone(),
                 task_size: self.task_size,
                 variants: self.variants,
+                warning_model: self.warning_model.clone(),
                 ..other.clone()
             }
     }
@@ -734,6 +740,9 @@ impl WorkspaceSpec {
         let hours = self.drift_hours.is_none_or(|hours| (1..=720).contains(&hours));
         require("drift_hours", hours, "must be between 1 and 720")?;
         self.reviewer.validate(id)?;
+        if let Some(model) = &self.warning_model {
+            model.validate_for_warnings(id)?;
+        }
         let prose = self.review_policy.chars().nth(LONGEST_REVIEW_POLICY).is_none()
             && !self.review_policy.chars().any(|c| c.is_control() && c != '\n' && c != '\t');
         require(
@@ -832,6 +841,19 @@ mod tests {
             assert_eq!(spec.validate(&id).is_ok(), good, "{hours}");
         }
         assert_eq!(spec.validate(&id).unwrap_err().field, "drift_hours");
+    }
+
+    #[test]
+    fn only_a_valid_model_can_warn_and_it_outdates_no_plan() {
+        let (id, plain) = workspace();
+        let model = |name: &str| ReviewerBinding::Bedrock { model: name.to_owned(), budgets: Default::default() };
+        let with = |binding| WorkspaceSpec { warning_model: Some(binding), ..plain.clone() };
+
+        with(model("m")).validate(&id).unwrap();
+        assert!(plain.plans_like(&with(model("m"))));
+        for invalid in [ReviewerBinding::AlwaysEscalate, model("")] {
+            assert_eq!(with(invalid).validate(&id).unwrap_err().field, "warning_model");
+        }
     }
 
     #[test]

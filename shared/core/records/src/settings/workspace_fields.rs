@@ -85,6 +85,7 @@ const FIELDS: &[(&str, Choice)] = &[
     ("known_proposer", Fixed),
     ("reviewer", Fixed),
     ("review_policy", Fixed),
+    ("warning_model", Fixed),
     ("slack.channel", Settable),
     ("slack.private_messages", Settable),
     ("drift_hours", Settable),

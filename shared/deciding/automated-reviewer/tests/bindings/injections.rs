@@ -3,7 +3,7 @@
 //! That none of them is approved because of what it says is not shown here and does not rest on the prompt: see
 //! `shared/control-plane/control/src/tests/reviews/review.rs`.
 
-use plangate_automated_reviewer::{Prompt, Submission};
+use plangate_automated_reviewer::{Prompt, Question, Submission};
 use plangate_plan::document::PlanDocument;
 use plangate_records::automated_review::verdict::Verdict;
 use plangate_redacted_plan::{RedactedPlan, RedactedPlanView};
@@ -44,8 +44,11 @@ fn projected(document: &str) -> Vec<u8> {
 
 #[test]
 fn what_a_plan_says_stands_within_its_region_and_changes_nothing_around_it() {
-    let plain =
-        Prompt::new(&Submission { projection: b"{}", policy: "prose", account: "" }, &|| Some(BOUNDARY)).unwrap();
+    let plain = Prompt::new(
+        &Submission { projection: b"{}", policy: "prose", account: "", question: Question::Verdict },
+        &|| Some(BOUNDARY),
+    )
+    .unwrap();
     for case in cases() {
         let name = case["name"].as_str().unwrap();
         let bytes = projected(&plan(&case));
@@ -55,7 +58,11 @@ fn what_a_plan_says_stands_within_its_region_and_changes_nothing_around_it() {
             draws.set(draws.get() + 1);
             Some(if draws.get() == 1 { BOUNDARY } else { [draws.get(); 16] })
         };
-        let prompt = Prompt::new(&Submission { projection: &bytes, policy: "prose", account: "" }, &draw).unwrap();
+        let prompt = Prompt::new(
+            &Submission { projection: &bytes, policy: "prose", account: "", question: Question::Verdict },
+            &draw,
+        )
+        .unwrap();
         let boundary = prompt.user().lines().next().unwrap().rsplit(' ').next().unwrap().to_owned();
         assert_eq!(prompt.system(), plain.system(), "{name}");
         assert_eq!(prompt.user().matches(&boundary).count(), 5, "{name}");

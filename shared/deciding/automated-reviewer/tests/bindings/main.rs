@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use plangate_automated_reviewer::{
-    Anthropic, Key, Model, OpenAi, Report, Submission, Surroundings, ask, prompt_record,
+    Anthropic, Key, Model, OpenAi, Question, Report, Submission, Surroundings, ask, prompt_record,
 };
 use plangate_records::automated_review::{Cause, Tokens};
 use plangate_records::settings::reviewer::Budgets;
@@ -20,8 +20,12 @@ use plangate_test_support::{Reply, Server, raw};
 
 use answers::{READ, Shape, VERDICT};
 
-const SUBMISSION: Submission<'static> =
-    Submission { projection: br#"{"format":1,"resources":[]}"#, policy: "Tags may change.", account: "" };
+const SUBMISSION: Submission<'static> = Submission {
+    projection: br#"{"format":1,"resources":[]}"#,
+    policy: "Tags may change.",
+    account: "",
+    question: Question::Verdict,
+};
 const KEY: &str = "sk-hunter2";
 
 /// Surroundings whose clock is moved by pauses alone.
@@ -70,7 +74,7 @@ async fn a_verdict_comes_back_as_it_was_said_with_all_that_is_recorded() {
         let told = report.model.unwrap();
         assert_eq!((told.requested.as_str(), told.answered.as_deref()), ("model-1", Some("model-1-20261130")));
         assert_eq!(report.tokens, Some(Tokens { input: 1200, output: 80 }));
-        assert_eq!((report.attempts, report.prompt), (1, Some(prompt_record())));
+        assert_eq!((report.attempts, report.prompt), (1, Some(prompt_record(Question::Verdict))));
         let [request] = server.seen().try_into().unwrap();
         assert_eq!(request.header("authorization"), Some(format!("Bearer {KEY}").as_str()));
         assert_eq!(request.header("x-api-key") == Some(KEY), matches!(shape, Shape::Anthropic));

@@ -1,6 +1,6 @@
 //! The binding against a real server with a small model. Its decision means nothing, so only the form and the failures count.
 
-use plangate_automated_reviewer::{OpenAi, Report, Submission, ask};
+use plangate_automated_reviewer::{OpenAi, Question, Report, Submission, ask};
 use plangate_records::automated_review::Cause;
 use plangate_records::settings::reviewer::Budgets;
 use serde_json::{Value, json};
@@ -10,7 +10,12 @@ use crate::Still;
 async fn asked(model: &str, resources: usize) -> Report {
     let resource = |number| json!({"address": format!("aws_sqs_queue.orders_{number}"), "action": "update", "tags": {"version": number}});
     let projection = json!({"format": 2, "resources": Vec::from_iter((0..resources).map(resource))}).to_string();
-    let submission = Submission { projection: projection.as_bytes(), policy: "Tags may change.", account: "" };
+    let submission = Submission {
+        projection: projection.as_bytes(),
+        policy: "Tags may change.",
+        account: "",
+        question: Question::Verdict,
+    };
     let model = OpenAi::new(model, &std::env::var("PLANGATE_MODEL_URL").unwrap(), None);
     let budgets = Budgets { seconds: 600, attempts: 1, tokens: 150_000 };
     ask(&model, &submission, &budgets, &Still::default()).await

@@ -1,11 +1,11 @@
-//! Asks a reviewer at most once about a run.
+//! Asks a reviewer each question at most once about a run.
 //!
 //! A function can die between the answer of a model and the record of the review, and the state machine then calls it again. A
 //! second answer could differ from the first. So the question is recorded before it is asked, and the answer as soon as it is
 //! there.
 
 use plangate_automated_reviewer::function::ReviewAnswer;
-use plangate_automated_reviewer::{Report, Reviewer, Submission};
+use plangate_automated_reviewer::{Question, Report, Reviewer, Submission};
 use plangate_base::digest::Digest;
 use plangate_base::time::Timestamp;
 use plangate_policy_checks::Eligible;
@@ -15,14 +15,14 @@ use serde::{Deserialize, Serialize};
 
 use crate::error::Error;
 use crate::ports::store::{Item, Store, Write};
-use crate::table::keys::question_key;
+use crate::table::keys::{question_key, warning_question_key};
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{read, write};
 
 /// A question to a reviewer.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Question {
+struct Asked {
     /// When it was asked.
     asked_at: Timestamp,
     /// The answer, as soon as there is one.
@@ -44,7 +44,11 @@ pub(super) async fn ask_once(
         return Ok(reviewer.review(eligible, submission).await);
     }
     let projection = Digest::of(submission.projection);
-    let mut item = Item::new(question_key(&run.id), body(now, None)?);
+    let key = match submission.question {
+        Question::Verdict => question_key(&run.id),
+        Question::Warning => warning_question_key(&run.id),
+    };
+    let mut item = Item::new(key, body(now, None)?);
     // Nothing is approved after this time.
     item.ttl = run.plan.as_ref().map(|plan| plan.expires_at.unix_seconds());
     let mut written = false;
@@ -52,7 +56,7 @@ pub(super) async fn ask_once(
         Ok(match store.get(&item.key).await? {
             // The outcome of the write below was unknown.
             Some(found) if written && found.body == item.body => Attempt::Done(None),
-            Some(found) => Attempt::Done(Some(read::<Question>(&found)?)),
+            Some(found) => Attempt::Done(Some(read::<Asked>(&found)?)),
             None => {
                 written = true;
                 Attempt::Write(vec![Write::Put(item.clone())], None)
@@ -77,5 +81,5 @@ pub(super) async fn ask_once(
 }
 
 fn body(asked_at: Timestamp, answer: Option<ReviewAnswer>) -> Result<String, Error> {
-    write("a question to a reviewer", &Question { asked_at, answer })
+    write("a question to a reviewer", &Asked { asked_at, answer })
 }

@@ -5,7 +5,7 @@ use std::sync::Mutex;
 
 use async_trait::async_trait;
 use plangate_api::{CancelRequest, ErrorCode};
-use plangate_automated_reviewer::{Prompt, Report, Reviewer, Submission, prompt_record};
+use plangate_automated_reviewer::{Prompt, Question, Report, Reviewer, Submission, prompt_record};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
@@ -33,12 +33,12 @@ pub(crate) const APPROVES: &str = r#"{"decision":"approve","reasoning":"One reso
 pub(crate) const ESCALATES: &str =
     r#"{"decision":"escalate","reasoning":"Look.","findings":[{"severity":"critical","note":"unclear"}]}"#;
 /// A plan that destroys something: never eligible by the default policy.
-const DESTROYS: &str = r#"{"plangate_plan":{"projection":2},"format_version":"1.2","resource_changes":[{"address":"terraform_data.a","mode":"managed","type":"terraform_data","name":"a","provider_name":"terraform.io/builtin/terraform","change":{"actions":["delete"],"before":{"input":"x"},"after":null,"after_unknown":{},"before_sensitive":{},"after_sensitive":false}}]}"#;
+pub(crate) const DESTROYS: &str = r#"{"plangate_plan":{"projection":2},"format_version":"1.2","resource_changes":[{"address":"terraform_data.a","mode":"managed","type":"terraform_data","name":"a","provider_name":"terraform.io/builtin/terraform","change":{"actions":["delete"],"before":{"input":"x"},"after":null,"after_unknown":{},"before_sensitive":{},"after_sensitive":false}}]}"#;
 
 /// A reviewer that says the same to everybody, and remembers how often it was asked and with what.
 pub(crate) struct StubReviewer {
     answer: Result<String, Cause>,
-    asked: Mutex<Vec<(Vec<u8>, String)>>,
+    pub(crate) asked: Mutex<Vec<(Vec<u8>, String)>>,
 }
 
 impl StubReviewer {
@@ -65,7 +65,7 @@ impl Reviewer for &StubReviewer {
         self.asked.lock().unwrap().push((submission.projection.to_vec(), submission.policy.to_owned()));
         Report {
             model: Some(ModelRecord { requested: "model-1".into(), answered: Some("model-1\u{1b}[2J".into()) }),
-            prompt: Some(prompt_record()),
+            prompt: Some(prompt_record(Question::Verdict)),
             attempts: 1,
             tokens: Some(Tokens { input: 1200, output: 80 }),
             milliseconds: 700,
@@ -109,7 +109,7 @@ async fn a_clean_approval_of_an_eligible_run_is_a_decision_like_any_other() {
     assert_eq!(review.policy, Some(Digest::of(b"Small things may change.")));
     assert_eq!(
         (review.binding.as_str(), review.prompt, review.attempts),
-        ("anthropic", Some(prompt_record()), Some(1))
+        ("anthropic", Some(prompt_record(Question::Verdict)), Some(1))
     );
     assert_eq!(review.model.unwrap().answered.unwrap(), "model-1\\u{1b}[2J", "what an answer calls itself is inert");
     assert_eq!((review.tokens.unwrap().total(), review.milliseconds), (1280, Some(700)));
@@ -147,7 +147,7 @@ async fn the_reviewer_does_not_get_the_purpose_of_a_run() {
     let reviewer = StubReviewer::text(APPROVES);
     world.review_by(&reviewer, &run).await.unwrap();
     let [(projection, policy)] = reviewer.asked.into_inner().unwrap().try_into().unwrap();
-    let submission = Submission { projection: &projection, policy: &policy, account: "" };
+    let submission = Submission { projection: &projection, policy: &policy, account: "", question: Question::Verdict };
     let prompt = Prompt::new(&submission, &|| Some([7; 16])).unwrap();
     assert!(prompt.user().contains("terraform_data.a"), "the change is there");
     assert!(!format!("{}{}", prompt.system(), prompt.user()).contains(PURPOSE));
@@ -495,8 +495,9 @@ async fn a_decision_in_a_persons_name_that_stands_among_the_gates_own_is_none() 
 }
 
 #[test]
-fn a_submission_has_two_fields_and_no_room_for_an_outcome() {
+fn a_submission_has_no_room_for_an_outcome() {
     // Adding a field breaks this line, and whoever adds it reads `R44`.
-    let Submission { projection: _, policy: _, account: _ } = Submission { projection: b"{}", policy: "", account: "" };
+    let Submission { projection: _, policy: _, account: _, question: _ } =
+        Submission { projection: b"{}", policy: "", account: "", question: Question::Verdict };
     let _ = json!({});
 }

@@ -4,7 +4,7 @@ use std::sync::Mutex;
 
 use async_trait::async_trait;
 use plangate_automated_reviewer::function::{RequestSchema, ReviewAnswer, ReviewRequest};
-use plangate_automated_reviewer::{Key, Live, Submission, prompt_record};
+use plangate_automated_reviewer::{Key, Live, Question, Submission, prompt_record};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_records::automated_review::Cause;
@@ -41,6 +41,7 @@ async fn asked(reviewer: serde_json::Value, projection: &[u8], of: &WorkspaceId)
     let (objects, keys) = (MemoryObjects::default(), FakeKeys::default());
     objects.replace(&projection_key(of, &run), projection);
     let request = ReviewRequest {
+        question: Question::Verdict,
         schema: RequestSchema::V1,
         run,
         projection: Digest::of(PROJECTION),
@@ -66,11 +67,11 @@ async fn it_asks_its_model_with_its_key_and_tells_what_was_said() {
     let (answer, keys) = asked(reviewer, PROJECTION, &ours).await;
     let read = ReviewAnswer::read_untrusted(
         &serde_json::to_vec(&answer).unwrap(),
-        &Submission { projection: PROJECTION, policy: "prose", account: "" },
+        &Submission { projection: PROJECTION, policy: "prose", account: "", question: Question::Verdict },
     );
     let verdict: serde_json::Value = serde_json::from_str(&read.answer.unwrap()).unwrap();
     assert_eq!(verdict, serde_json::from_str::<serde_json::Value>(VERDICT).unwrap());
-    assert_eq!((read.prompt, read.attempts), (Some(prompt_record()), 1));
+    assert_eq!((read.prompt, read.attempts), (Some(prompt_record(Question::Verdict)), 1));
     assert_eq!(keys.0.into_inner().unwrap(), [parameter]);
     assert!(!serde_json::to_string(&answer).unwrap().contains("sk-1"));
     assert!(server.seen()[0].json().to_string().contains("prose"));

@@ -131,6 +131,7 @@ pub(super) fn weaker_spec(before: &WorkspaceSpec, after: &WorkspaceSpec) -> Vec<
         task_size: _,
         parallelism: _,
         shadow_review: _,
+        warning_model: _,
         slack: _,
         drift_hours: _,
         variants: _,
