@@ -14,10 +14,11 @@ from local.deploy import binary
 from tests.corpus.cases import write_files
 from tests.corpus.edits import edited
 from tests.corpus.judge import POLICY
+from tests.lookups.account import answered
 
 Json = dict[str, Any]
 FOLDER = pathlib.Path(__file__).resolve().parent
-HALVES = ("tuning", "held_out")
+HALVES = ("tuning", "held_out", "account_tuning", "account_held_out")
 
 
 @functools.cache
@@ -28,10 +29,13 @@ def recorded(half: str) -> dict[str, Json]:
 
 def judged(command: str, case: Json, change: str) -> Json:
     """`command` is `review`, or `guard` for the checks of a run. `change` is `edits` or `twin`."""
+    plan = case["plans"][change]
+    if command == "guard" and "account" in case:
+        plan = answered(plan, case["account"])
     policy = ["--policy", str(POLICY)] if command == "guard" else []
     with tempfile.TemporaryDirectory() as work:
         write_files(pathlib.Path(work), {"main.tf": functools.reduce(edited, case[change], case["before"])})
-        write_files(pathlib.Path(work), {"plan.json": json.dumps(case["plans"][change])})
+        write_files(pathlib.Path(work), {"plan.json": json.dumps(plan)})
         done = subprocess.run([binary("plangate", "dev"), command, "plan.json", "--json", *policy], cwd=work, capture_output=True, text=True)
     assert done.stdout, done.stderr
     return json.loads(done.stdout)

@@ -5,6 +5,9 @@
 A case is a change that a team reverted or had to fix, written anew. It has a `name`, `what` went wrong, and its `source`: the repository, the change and
 the fix. `about` lists the addresses at which a finding could name the cause. `before` is the configuration, and `read` has what the provider would read
 back for each address. `edits` make the change, and `twin` makes a harmless one like it, both in the notation of tests/corpus/edits.py.
+
+The cases of `account_*.yaml` also have the `account`'s contents outside the workspace, as tests/lookups/account.py takes them. They say whether the change
+`broke` the apply or at run time, where the `knowledge` about that was, and whether the cause is `inferred`.
 """
 
 import functools

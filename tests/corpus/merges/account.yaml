@@ -1,0 +1,16 @@
+# What the merges name outside their workspaces, in the form of tests/lookups/account.py. Model-labelled.
+- {type: aws_rds_engine_version, name: "13.20", engine: postgres}
+- {type: aws_rds_orderable_db_instance, name: db.t3.small, engine: postgres}
+- {type: aws_ami, name: ami-0aaaaaaaaaaaaaaa2}
+- {type: aws_ami, name: ami-0aaaaaaaaaaaaaaa3}
+- {type: aws_ami, name: ami-0bbbbbbbbbbbbbbb2}
+- {type: aws_ami, name: ami-0ccccccccccccccc2}
+- {type: aws_ami, name: ami-0ddddddddddddddd2}
+- {type: aws_ami, name: ami-0fedcba9876543210}
+- {type: aws_ec2_instance_type, name: c5.xlarge}
+- {type: aws_ec2_instance_type, name: g4dn.xlarge}
+- {type: aws_ec2_instance_type, name: m6i.large}
+- {type: aws_s3_bucket, name: shop-example-artifacts}
+- {type: aws_s3_object, name: partners/418.zip, bucket: shop-example-artifacts}
+- {type: aws_vpc_endpoint_service, name: com.amazonaws.vpce.eu-central-1.vpce-svc-0123456789abcdef0}
+- {type: aws_iam_policy, name: "arn:aws:iam::aws:policy/service-role/AWSLambdaVPCAccessExecutionRole"}
