@@ -143,7 +143,7 @@ def _production(account: Account, ask: Ask, begun: dict[str, Any], common: dict[
 
 def _warning_model(ask: Ask) -> str:
     say("A language model on Bedrock can warn when it expects a plan without findings to fail (docs/guides/language-model.md#let-a-model-warn).")
-    say("  It reads the redacted plan, usually 2,000 to 20,000 tokens. At $3 per million tokens, that costs 1 to 6 cents a plan")
+    say("  It reads the redacted plan, usually 1,000 to 20,000 tokens. At $3 per million tokens, that costs up to 6 cents a plan")
     return ask("Bedrock model or inference profile id, or none", r"|[a-z0-9-]+\.[a-z0-9.:-]+", "enter an id from the Bedrock console, not an ARN")
 
 

@@ -38,6 +38,8 @@ def alternatives(schemas: dict[str, Schema], file: str, schema: Schema) -> list[
 
 def rows(schemas: dict[str, Schema], file: str, schema: Schema, path: str, variant: str = "") -> Iterator[tuple[str, ...]]:
     """The fields below a value. `variant` names the alternative to which they belong."""
+    if "properties" in schema and any("$ref" in each for each in schema.get("anyOf", [])):  # it narrows the form of another field, which has the rows
+        return
     forms = alternatives(schemas, file, schema)
     for place, form in forms:
         if "items" in form and "additionalProperties" in form:  # any value, which is recursive

@@ -31,3 +31,20 @@ held_out:
   app-cookie-without-name: setting-invalid
   origin-timeout-over-quota: setting-invalid
   group-shuts-out-load-balancer: access-missing
+account_tuning:
+  second-logging-configuration-for-firewall: same-object
+  pipeline-bucket-named-after-account: apply-may-fail
+  cache-upgrade-keeps-old-parameter-group: setting-invalid
+  alarm-window-longer-than-a-week: setting-invalid
+  public-zone-renamed-for-one-record: protected-resource-replaced
+  second-metric-filter-takes-name-of-first: same-object
+  moved-block-misses-renamed-record: same-object
+  integration-does-not-wait-for-method: reference-broken
+  queue-consumer-may-only-receive: access-missing
+account_held_out:
+  # At the first reading
+  schedule-rule-name-without-workspace: same-object
+  second-notification-on-landing-bucket: same-object
+  each-function-brings-its-own-notification: same-object
+# Only a run names these, by a lookup.
+only_in_a_run: [pipeline-bucket-named-after-account, schedule-rule-name-without-workspace]

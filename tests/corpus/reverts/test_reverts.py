@@ -6,7 +6,7 @@ import yaml
 from tests.corpus.reverts.cases import FOLDER, HALVES, judged, recorded
 
 NAMED = yaml.safe_load((FOLDER / "named.yaml").read_text())
-ALARMING = {"access-missing", "rules-conflict", "setting-invalid"}
+ALARMING = {"access-missing", "reference-broken", "rules-conflict", "setting-invalid"}
 pytestmark = pytest.mark.slow
 
 
@@ -22,6 +22,6 @@ def test_the_change_has_its_finding_and_the_twin_has_not(half, command):
     for name, case in recorded(half).items():
         twin = places(command, case, "twin")
         wrong += [f"{name}: its twin has {reason}" for reason, _ in twin if reason in ALARMING]
-        if reason := NAMED[half].get(name):
+        if (reason := NAMED[half].get(name)) and (command == "guard" or name not in NAMED["only_in_a_run"]):
             wrong += [name] * (places(command, case, "edits") - twin).isdisjoint((reason, address) for address in case["about"])
     assert wrong == [] and NAMED[half].keys() <= recorded(half).keys()
