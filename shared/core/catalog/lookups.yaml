@@ -59,6 +59,7 @@ kinds:
     text: ['(?<name>[\w.-]{3,255})']
     arn: ['dynamodb:table/(?<name>[\w.-]{3,255})(/.*)?']
     made_by: {aws_dynamodb_table: [name]}
+    can_have_replicas: true
     has_chosen_name: true
     call: {service: dynamodb, operation: DescribeTable, input: {TableName: "{name}"}, missing: [ResourceNotFoundException]}
   log-group:
@@ -115,6 +116,7 @@ kinds:
     arn: ['kms:key/(?<name>(mrk-)?[0-9a-f-]{32,36})', 'kms:(?<name>alias/[\w/-]+)']
     built_in: '^alias/aws/'
     made_by: {aws_kms_key: [id], aws_kms_external_key: [id], aws_kms_replica_key: [id], aws_kms_alias: [name]}
+    can_have_replicas: true
     has_chosen_name: true
     call: {service: kms, operation: DescribeKey, input: {KeyId: "{name}"}, missing: [NotFoundException]}
     facts: {state: {at: KeyMetadata.KeyState, unusable: {Disabled: disabled, PendingDeletion: scheduled for deletion, PendingImport: without key material}}}
@@ -123,6 +125,7 @@ kinds:
     text: ['(?<name>[\w/+=.@-]+)']
     arn: ['secretsmanager:secret:(?<name>[\w/+=.@!-]+)(:.*)?']
     made_by: {aws_secretsmanager_secret: [name]}
+    can_have_replicas: true
     has_chosen_name: true
     call: {service: secretsmanager, operation: DescribeSecret, input: {SecretId: "{id}"}, missing: [ResourceNotFoundException]}
     facts: {deleted: {at: DeletedDate, unusable: {set: scheduled for deletion}}}
@@ -231,6 +234,7 @@ kinds:
     text: ['(?<name>[a-z0-9][a-z0-9._/-]+)']
     arn: ['ecr:repository/(?<name>[a-z0-9][a-z0-9._/-]+)']
     made_by: {aws_ecr_repository: [name]}
+    can_have_replicas: true
     has_chosen_name: true
     call: {service: ecr, operation: DescribeRepositories, input: {repositoryNames: ["{name}"]}, missing: [RepositoryNotFoundException]}
   image-tag:

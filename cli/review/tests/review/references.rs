@@ -70,3 +70,25 @@ fn a_new_object_is_recognized_although_its_parent_is_new_too() {
     assert!(is_found("\"GET\""));
     assert!(!is_found("aws_api_gateway_method.new.http_method"));
 }
+
+#[test]
+fn an_arn_names_a_new_object_only_in_its_known_account() {
+    let is_found = |account: &str, allowed: &[&str]| {
+        let arn = format!("arn:aws:sqs:eu-west-1:{account}:orders");
+        let mut plan = plan([
+            create("aws_sqs_queue.a", &json!({ "name": "orders", "region": "eu-west-1" })),
+            create("aws_lambda_event_source_mapping.a", &json!({ "event_source_arn": arn, "region": "eu-west-1" })),
+        ]);
+        let provider =
+            json!({ "name": "aws", "expressions": { "allowed_account_ids": { "constant_value": allowed } } });
+        plan["configuration"] = json!({ "provider_config": { "aws": provider }, "root_module": {} });
+
+        let project = Project::with_plan(&plan);
+        let mapping = format!("resource aws_lambda_event_source_mapping a {{\n event_source_arn = \"{arn}\"\n}}");
+        project.write("main.tf", format!("resource aws_sqs_queue a {{}}\n{mapping}\n"));
+        project.json("- --configuration .").to_string().contains("reference-broken")
+    };
+    assert!(is_found("111122223333", &["111122223333"]));
+    assert!(!is_found("444455556666", &["111122223333"]));
+    assert!(!is_found("444455556666", &[]));
+}

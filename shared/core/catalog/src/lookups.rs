@@ -68,6 +68,8 @@ pub struct Kind {
     pub made_by: BTreeMap<String, Vec<String>>,
     /// Whether a creation can find its name taken.
     pub has_chosen_name: bool,
+    /// Whether one resource can create it in several regions.
+    pub can_have_replicas: bool,
     /// When several objects can have one name.
     pub may_repeat_if: Option<Clauses>,
     pub call: Option<Call>,

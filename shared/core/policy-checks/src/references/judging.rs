@@ -54,7 +54,7 @@ pub(crate) fn check<'m>(
     let mut positions = HashMap::default();
     for change in judge.survey.changes() {
         for one in judge.survey.uses(change) {
-            let ownership = judge.survey.owners.of(&one.target);
+            let ownership = judge.survey.ownership(change, &one.target);
             if !ownership.is_outside() {
                 findings.extend(judge.unordered(change, &one, &ownership.creators));
                 continue;
@@ -65,7 +65,7 @@ pub(crate) fn check<'m>(
 
             let answer = has_answers.then(|| judge.answer(judge.survey.lookup_of_use(change, &one))).flatten();
             let problem = judge.problem(change, &one, answer);
-            let is_final = || !ownership.is_unclear && !judge.may_come(change, &one.target);
+            let is_final = || !ownership.redacted.after && !judge.may_come(change, &one.target);
             let problem = problem.filter(|(problem, _)| *problem == ReferenceProblem::Elsewhere || is_final());
             let remark = if problem.is_some() { None } else { remark(&one, answer) };
             findings.extend(
@@ -161,7 +161,7 @@ impl<'m, 'd> Judge<'_, 'm, 'd> {
         let own = self.survey.location(change);
         let is_here = |creator: &&&Object<'_, '_>| {
             changes.get(creator.address()).is_some_and(|other| self.survey.location(*other) == own)
-                && own.may_have(&one.target)
+                && own.has(&one.target)
         };
         let creator = self.survey.workspace.displayed(creators.iter().find(is_here)?);
         Some(finding(

@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use plangate_base::hashing::HashMap;
 use plangate_catalog::lookups::Kind;
+use plangate_catalog::name::Scope;
 use plangate_plan::value::Value;
 
 use super::named::{Target, normalized};
@@ -20,8 +21,14 @@ pub(super) struct Ownership<'w, 'm, 'd> {
     pub(super) exists: bool,
     /// The resources that have it only afterwards.
     pub(super) creators: Vec<&'w Object<'m, 'd>>,
-    /// Whether a changed resource of such a type has a redacted name.
-    pub(super) is_unclear: bool,
+    /// The sides on which a changed resource of such a type has a redacted name.
+    pub(super) redacted: RedactedNames,
+}
+
+#[derive(Clone, Copy, Default)]
+pub(super) struct RedactedNames {
+    pub(super) before: bool,
+    pub(super) after: bool,
 }
 
 pub(super) struct Owners<'w, 'm, 'd> {
@@ -33,11 +40,15 @@ pub(super) struct Owners<'w, 'm, 'd> {
 struct Names<'w, 'm, 'd> {
     /// By normalized name, and by ARN.
     all: HashMap<String, Vec<Owner<'w, 'm, 'd>>>,
-    has_redacted: bool,
+    redacted: RedactedNames,
 }
 
-struct Owner<'w, 'm, 'd> {
-    object: &'w Object<'m, 'd>,
+pub(super) struct Owner<'w, 'm, 'd> {
+    pub(super) object: &'w Object<'m, 'd>,
+    /// Where the names of its type are unique.
+    pub(super) scope: Scope,
+    pub(super) arn: Option<String>,
+    pub(super) region: Option<String>,
     side: Side,
     /// The values that complete the name, where they are known.
     parts: Vec<Option<String>>,
@@ -54,7 +65,11 @@ impl<'w, 'm, 'd> Owners<'w, 'm, 'd> {
         Self { workspace, by_kind: RefCell::default() }
     }
 
-    pub(super) fn of(&self, target: &Target) -> Ownership<'w, 'm, 'd> {
+    pub(super) fn of(
+        &self,
+        target: &Target,
+        is_elsewhere: impl Fn(&Owner<'w, 'm, 'd>) -> bool,
+    ) -> Ownership<'w, 'm, 'd> {
         if target.id.account.as_deref() == Some(AWS_ACCOUNT) {
             return Ownership::default();
         }
@@ -68,8 +83,8 @@ impl<'w, 'm, 'd> Owners<'w, 'm, 'd> {
         let texts = [Some(&target.id.name), target.id.arn.as_ref()].into_iter().flatten();
         let owners = texts.filter_map(|text| names.all.get(&normalized(text))).flatten().filter(has_parts);
 
-        let mut ownership = Ownership { is_unclear: names.has_redacted, ..Ownership::default() };
-        for owner in owners {
+        let mut ownership = Ownership { redacted: names.redacted, ..Ownership::default() };
+        for owner in owners.filter(|owner| !is_elsewhere(owner)) {
             match owner.side {
                 Side::Before => return Ownership { exists: true, ..Ownership::default() },
                 Side::After => ownership.creators.push(owner.object),
@@ -82,17 +97,26 @@ impl<'w, 'm, 'd> Owners<'w, 'm, 'd> {
         let mut names = Names::default();
         for (type_name, attributes) in &kind.made_by {
             let Some((name, parts)) = attributes.split_first() else { continue };
+            let rule = plangate_catalog::find(type_name).and_then(|entry| entry.name.as_ref());
+            let scope = rule.filter(|_| kind.has_chosen_name).map_or(Scope::Global, |rule| rule.scope);
             for object in self.workspace.all(type_name) {
-                let sides =
-                    self.workspace.read(object, |name| name == "arn" || attributes.iter().any(|one| one == name));
+                let sides = self
+                    .workspace
+                    .read(object, |name| matches!(name, "arn" | "region") || attributes.iter().any(|one| one == name));
                 for (side, values) in [Side::Before, Side::After].into_iter().zip(&sides) {
                     if !object.exists(side) || (side == Side::After && !object.is_changed()) {
                         continue;
                     }
-                    names.has_redacted |= object.is_changed() && values.get_or_unseen(name).is_redacted();
+                    let is_redacted = object.is_changed() && values.get_or_unseen(name).is_redacted();
+                    match side {
+                        Side::Before => names.redacted.before |= is_redacted,
+                        Side::After => names.redacted.after |= is_redacted,
+                    }
                     for text in [name, "arn"].map(|name| values.get(name)).into_iter().filter_map(Value::text) {
                         let parts = parts.iter().map(|part| values.get(part).text().map(last_name)).collect();
-                        names.all.entry(normalized(text)).or_default().push(Owner { object, side, parts });
+                        let [arn, region] = ["arn", "region"].map(|name| values.get(name).text().map(str::to_owned));
+                        let owner = Owner { object, scope, arn, region, side, parts };
+                        names.all.entry(normalized(text)).or_default().push(owner);
                     }
                 }
             }

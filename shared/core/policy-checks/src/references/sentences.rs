@@ -77,7 +77,8 @@ fn of_use(broken: &BrokenReference, resource: &Resource<'_>) -> Option<Descripti
         _ => (say!("to-run", "The apply can succeed, but {attribute} will not work", attribute), Severity::Medium),
     };
     let is_unordered = broken.problem == ReferenceProblem::Unordered;
-    let remedy = is_unordered.then(|| say!("refer", "Refer to {cause}, or add it to `depends_on`", cause));
+    let remedy =
+        is_unordered.then(|| say!("refer", "Make it depend on {cause}, through a reference or `depends_on`", cause));
     Some(Description { details: vec![detail], remedy, ..Description::graded(text, []).with_severity(severity) })
 }
 

@@ -1,11 +1,11 @@
 //! Decides which questions a plan raises. The plan phase and the checks both use this, so they arrive at the same keys.
 
-use std::cell::OnceCell;
+use std::cell::{LazyCell, OnceCell};
 
 use plangate_base::digest::Digest;
 use plangate_base::hashing::HashMap;
 use plangate_catalog::lookups::Users;
-use plangate_catalog::name::Collision;
+use plangate_catalog::name::{Collision, Scope};
 use plangate_catalog::reference::Needed;
 use plangate_catalog::{canonical, lookups};
 use plangate_plan::actions::Actions;
@@ -17,7 +17,7 @@ use plangate_plan::value::Value;
 use plangate_redacted_plan::Shown;
 
 use super::named::{self, NameReader, Target, Use};
-use super::owners::{AWS_ACCOUNT, Owners};
+use super::owners::{AWS_ACCOUNT, Owners, Ownership};
 use crate::objects::is_deletion_skipped;
 use crate::objects::places::{Place, Places};
 use crate::subject::Resource;
@@ -41,7 +41,7 @@ pub(super) struct Location {
 
 pub(super) struct Survey<'w, 'm, 'd> {
     pub(super) workspace: &'w Workspace<'m, 'd>,
-    pub(super) owners: Owners<'w, 'm, 'd>,
+    owners: Owners<'w, 'm, 'd>,
     names: NameReader,
     account: Option<&'m str>,
     places: OnceCell<Places<'m>>,
@@ -50,6 +50,12 @@ pub(super) struct Survey<'w, 'm, 'd> {
 }
 
 impl Location {
+    /// Whether the account and the region in the name of `target` are known to be these.
+    pub(super) fn has(&self, target: &Target) -> bool {
+        let agrees = |named: &Option<String>, own: &Option<String>| named.is_none() || named == own;
+        agrees(&target.id.account, &self.account) && agrees(&target.id.region, &self.region)
+    }
+
     /// Whether `target` is here, unless its name says otherwise.
     pub(super) fn may_have(&self, target: &Target) -> bool {
         let account = target.id.account.as_ref().filter(|account| *account != AWS_ACCOUNT);
@@ -87,23 +93,43 @@ impl<'w, 'm, 'd> Survey<'w, 'm, 'd> {
 
     pub(super) fn outside_uses(&self, change: Change<'m, 'd>) -> Vec<Use> {
         let mut uses = self.uses(change);
-        uses.retain(|one| self.owners.of(&one.target).is_outside());
+        uses.retain(|one| self.ownership(change, &one.target).is_outside());
         uses
     }
 
+    /// What the workspace has to do with an object that `change` names. One of that name in another place is another object.
+    pub(super) fn ownership(&self, change: Change<'m, 'd>, target: &Target) -> Ownership<'w, 'm, 'd> {
+        let user = LazyCell::new(|| self.location(change));
+        self.owners.of(target, |owner| {
+            if owner.scope == Scope::Global || (owner.arn.is_some() && owner.arn == target.id.arn) {
+                return false;
+            }
+            let place = self.locate(owner.object.address(), owner.arn.as_deref(), owner.region.as_deref());
+            let differs = |named: &Option<String>, default: &Option<String>, own: &Option<String>| {
+                named.as_ref().or(default.as_ref()).zip(own.as_ref()).is_some_and(|(wanted, own)| wanted != own)
+            };
+            let is_regional = owner.scope == Scope::Region && !target.kind.can_have_replicas;
+            differs(&target.id.account, &user.account, &place.account)
+                || (is_regional && differs(&target.id.region, &user.region, &place.region))
+        })
+    }
+
     pub(super) fn location(&self, change: Change<'m, 'd>) -> Location {
-        let Workspace { document, excerpts, .. } = self.workspace;
-        let places = self.places.get_or_init(|| Places::of(document, excerpts.secrets(), self.account));
         let text = |name: &str| {
             let attribute = change.shown.attributes.iter().find(|one| one.path == name)?;
             // A deletion is in the old place, and everything else in the new one.
             let side = if change.row.actions == Actions::Delete { &attribute.before } else { &attribute.after };
             if let Some(Shown::Known(value)) = side { value.text() } else { None }
         };
+        self.locate(&change.row.address, text("arn"), text("region"))
+    }
+
+    fn locate(&self, address: &str, arn: Option<&str>, region: Option<&str>) -> Location {
+        let Workspace { document, excerpts, .. } = self.workspace;
+        let places = self.places.get_or_init(|| Places::of(document, excerpts.secrets(), self.account));
         let known = |place| if let Some(Place::Known(text)) = place { Some(text) } else { None };
 
-        let (address, arn) = (&change.row.address, text("arn"));
-        let region = text("region").filter(|region| is_region(region)).or_else(|| known(places.region(address, arn)));
+        let region = region.filter(|region| is_region(region)).or_else(|| known(places.region(address, arn)));
         Location { account: known(places.account(address, arn)).map(str::to_owned), region: region.map(str::to_owned) }
     }
 
@@ -138,8 +164,8 @@ impl<'w, 'm, 'd> Survey<'w, 'm, 'd> {
 
         let [_, names] = named::own(change.shown);
         let asked = names.into_iter().filter_map(|(attribute, target)| {
-            let ownership = self.owners.of(&target);
-            let is_new = target.kind.has_chosen_name && !ownership.exists && !ownership.is_unclear;
+            let ownership = self.ownership(change, &target);
+            let is_new = target.kind.has_chosen_name && !ownership.exists && !ownership.redacted.before;
             let lookup = is_new.then(|| self.lookup(change, &target, Question::Exists))??;
             Some(((attribute, target), lookup))
         });

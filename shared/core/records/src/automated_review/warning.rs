@@ -8,7 +8,7 @@ use super::line;
 use super::verdict::{LONGEST_NOTE, VERDICT_LIMIT, VerdictError};
 
 /// A word with one of these can be a link or a mention.
-const ACTIVE: [&str; 4] = ["://", "www.", "@", "]("];
+const ACTIVE: [&str; 5] = ["://", "www.", "](", "@", "<!"];
 
 /// A language model's guess that a change will fail.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -74,7 +74,7 @@ mod tests {
 
     #[test]
     fn the_cause_has_no_links_mentions_or_controls() {
-        let cause = "Ask @team\nor <@U1>, see HTTPS://x.example [here](x) WWW.x.example \u{1b}[2J now";
+        let cause = "Ask @team\nor <!channel>, see HTTPS://x.example [here](x) WWW.x.example \u{1b}[2J now";
         let warning = parse(&json!({ "cause": cause, "address": "a.b" }).to_string()).unwrap().unwrap();
         assert_eq!(warning.cause, "Ask (removed) or (removed) see (removed) (removed) (removed) \\u{1b}[2J now");
     }

@@ -163,3 +163,30 @@ fn a_lookup_without_an_answer_changes_no_verdict() {
     assert_eq!(unanswered(&PlanDocument::parse_untrusted(silent.to_string().as_bytes()).unwrap()), 1);
     assert_eq!(judge_by(&silent, json!({})).0.findings(), judge_by(&plan(&rows), json!({})).0.findings());
 }
+
+#[test]
+fn an_object_of_the_same_name_in_another_region_is_another_one_unless_it_can_be_a_replica() {
+    let in_region = |mut row: Value, region: &str| {
+        row["change"]["after"]["region"] = region.into();
+        row
+    };
+    let user = in_region(filter("app"), "eu-west-1");
+    let existing = |region: &str| keep("aws_cloudwatch_log_group.own", json!({ "name": "app", "region": region }));
+    assert_eq!(names(&[user.clone(), existing("us-east-1")]), ["app"]);
+    assert_eq!(names(&[user, existing("eu-west-1")]), [""; 0]);
+
+    let secret = keep("aws_secretsmanager_secret.a", json!({ "name": "app", "region": "us-east-1" }));
+    let version = create("aws_secretsmanager_secret_version.a", json!({ "secret_id": "app", "region": "eu-west-1" }));
+    assert_eq!(names(std::slice::from_ref(&version)), ["app"]);
+    assert_eq!(names(&[version, secret]), [""; 0]);
+}
+
+#[test]
+fn a_new_redacted_name_can_be_a_needed_one_but_frees_none() {
+    let mut redacted = create("aws_cloudwatch_log_group.hidden", json!({ "name": "walnut7-kettle" }));
+    redacted["change"]["after_sensitive"] = json!({ "name": true });
+    check_answers(vec![
+        ("may be created", vec![filter("app"), redacted.clone()], vec![], None),
+        ("taken", vec![log_group("app"), redacted], vec![("app", exists(&[]))], HIGH),
+    ]);
+}
