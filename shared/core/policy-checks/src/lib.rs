@@ -283,8 +283,9 @@ fn check_document<'p>(
             users::check(&workspace, &disabled, findings);
         }
         breakage::check(&workspace, policy, budget, findings);
-        results.relies_on =
-            references::check(&workspace, context.workspace_account.as_deref(), &context.earlier, findings);
+        // Offline, only the plan tells its account.
+        let account = context.workspace_account.as_deref().or(context.account.as_deref());
+        results.relies_on = references::check(&workspace, account, &context.earlier, findings);
         if let Some(limit) = policy.max_monthly_increase {
             cost::check(workspace, context.prices.as_deref(), limit, findings);
         }
