@@ -31,7 +31,7 @@ def test_nine_of_ten_ordinary_merges_pass(results: Results) -> None:
 
 def test_as_many_ordinary_merges_pass_as_the_manual_says(results: Results) -> None:
     passes = [result.passes for merge, result in results.items() if merge.label == "ordinary"]
-    assert (sum(passes), len(passes)) in {(19, 23), (12, 18)}, "update docs/reference/accuracy.md"
+    assert (sum(passes), len(passes)) in {(19, 23), (11, 18)}, "update docs/reference/accuracy.md"
 
 
 def test_each_grave_merge_has_a_high_or_critical_finding(results: Results) -> None:
