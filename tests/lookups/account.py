@@ -114,14 +114,19 @@ class FakeAccount:
                 server.shutdown()
 
 
+def look_up_at(endpoint: str, plan: Json, seconds: int) -> list[Json]:
+    command = [binary("plangate-test-lookups", "dev"), endpoint, ACCOUNT, str(seconds)]
+    return json.loads(subprocess.check_output(command, input=json.dumps(plan), text=True))
+
+
 def look_up(plan: Json, contents: list[Json], denies: bool = False) -> list[Json]:
     """Returns the rows of `plangate-test-lookups` for an account with only these contents. A misfit is an error."""
     account = FakeAccount(contents, denies)
     with account.serve() as endpoint:
-        printed = subprocess.check_output([binary("plangate-test-lookups", "dev"), endpoint, ACCOUNT], input=json.dumps(plan), text=True)
+        rows = look_up_at(endpoint, plan, seconds=60)
     if account.misfits:
         raise Misfit("\n".join(account.misfits))
-    return json.loads(printed)
+    return rows
 
 
 def answered(plan: Json, contents: list[Json]) -> Json:

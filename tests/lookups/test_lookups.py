@@ -2,6 +2,7 @@
 
 import json
 import pathlib
+import socket
 import subprocess
 
 import pytest
@@ -12,7 +13,7 @@ from deploy.prove import absent_objects
 from deploy.prove.checks import providers
 from local.deploy import binary
 from local.stack import ROOT
-from tests.lookups.account import ACCOUNT, REGION, SECTION, FakeAccount, answered, look_up
+from tests.lookups.account import ACCOUNT, REGION, SECTION, FakeAccount, answered, look_up, look_up_at
 from tests.lookups.protocols import Json, Request
 
 pytestmark = pytest.mark.xdist_group("lookups")
@@ -252,3 +253,9 @@ def test_a_record_is_looked_up_although_the_provider_computes_allow_overwrite() 
     plan = plan_of({"aws_route53_record.one": {"zone_id": NAMES["hosted-zone"], "name": NAMES["record"], "type": "A"}})
     plan["resource_changes"][0]["change"]["after_unknown"] = {"allow_overwrite": True}
     assert "record" in {row["kind"] for row in look_up(plan, [])}
+
+
+def test_lookups_end_at_their_time_limit_if_aws_is_silent() -> None:
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        rows = look_up_at(f"http://127.0.0.1:{silent.getsockname()[1]}", SAMPLE, seconds=1)
+    assert {(row["answer"], row["error"]) for row in rows} == {("not-checked", "the time limit has passed")}

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use plangate_plan::document::{Answer, Answers, Lookup, PlanDocument, Question};
+use plangate_plan::document::{Answer, Answers, Lookup, LookupQuestion, PlanDocument};
 use plangate_policy_checks::references;
 use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::RedactionPolicy;
@@ -45,7 +45,7 @@ pub(super) fn ask(context: &mut PhaseContext<'_>, json: &[u8]) -> Answers {
     for (lookup, result) in results {
         match result {
             Ok(answer) => drop(answers.insert(lookup.key.clone(), answer)),
-            Err(_) if lookup.question == Question::Remarks => {}
+            Err(_) if lookup.question == LookupQuestion::Remarks => {}
             Err(why) => {
                 reasons.insert(format!(
                     "plangate: not checked with {}:{}: {why}",

@@ -1,5 +1,7 @@
 //! The plan phase asks the account about what a plan names, and records only the answers.
 
+use std::time::Duration;
+
 use plangate_plan::document::{Answer, Answers};
 use serde_json::{Value, json};
 
@@ -26,6 +28,7 @@ fn planned(groups: &[String], withhold: &Value) -> (Vec<String>, Vec<Answer>) {
     stage.engine("document.json", document.to_string());
 
     let document = stage.planned_document();
+    assert!(*stage.memory.lookup_time.lock().unwrap() <= Duration::from_secs(15));
     let section = serde_json::from_slice::<Value>(&document).unwrap()["plangate_lookups"].take();
     let answers = serde_json::from_value::<Answers>(section).unwrap().into_values().collect();
     (stage.memory.looked_up.lock().unwrap().clone(), answers)

@@ -64,6 +64,8 @@ pub(crate) struct Memory {
     pub(crate) function_variables: Mutex<Option<FunctionVariables>>,
     /// The names that were looked up. The account has none of them.
     pub(crate) looked_up: Mutex<Vec<String>>,
+    /// How long the latest lookups were allowed to take.
+    pub(crate) lookup_time: Mutex<Duration>,
 }
 
 impl Memory {
@@ -233,8 +235,9 @@ impl Cloud for Memory {
         &self,
         lookups: &[&Lookup],
         _: Option<&Session>,
-        _: Duration,
+        timeout: Duration,
     ) -> Vec<std::result::Result<Answer, String>> {
+        *self.lookup_time.lock().unwrap() = timeout;
         self.looked_up.lock().unwrap().extend(lookups.iter().map(|lookup| lookup.object.name.clone()));
         vec![Ok(Answer::Missing); lookups.len()]
     }

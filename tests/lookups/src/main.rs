@@ -1,4 +1,4 @@
-//! `plangate-test-lookups ENDPOINT ACCOUNT < plan.json` prints the answers that a plan phase would record, each with its kind and name.
+//! `plangate-test-lookups ENDPOINT ACCOUNT SECONDS < plan.json` prints the answers that a plan phase would record, each with its kind and name.
 
 use std::error::Error;
 use std::io::{Read as _, Write as _};
@@ -13,11 +13,10 @@ use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::RedactionPolicy;
 use serde_json::{Value, json};
 
-const TIME_LIMIT: Duration = Duration::from_secs(15);
-
 fn main() -> Result<(), Box<dyn Error>> {
     let mut arguments = std::env::args().skip(1);
     let (endpoint, account) = arguments.next().zip(arguments.next()).ok_or("give an endpoint and an account")?;
+    let time_limit = Duration::from_secs(arguments.next().ok_or("give a time limit")?.parse()?);
     let mut json = Vec::new();
     std::io::stdin().read_to_end(&mut json)?;
 
@@ -35,7 +34,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         .http_client(aws_smithy_http_client::Builder::new().build_http())
         .build();
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-    let results = runtime.block_on(plangate_aws::look_up(&config, &lookups, TIME_LIMIT));
+    let results = runtime.block_on(plangate_aws::look_up(&config, &lookups, time_limit));
 
     let rows = lookups.iter().zip(results).map(|(lookup, result)| {
         let (kind, operation, name) = (&lookup.kind.key, &lookup.call.operation, &lookup.object.name);

@@ -51,7 +51,7 @@ pub use facts::PROGRAMS_SECTION;
 pub use flows::{Dependencies, FLOWS_SECTION, Flows, ProviderInput, VolatileArgument};
 pub use former_secrets::{FORMER_SECTION, FormerSecrets, RemoteOutputs};
 pub use inputs::{INPUTS_SECTION, Input, InputGraph, InputStep, PROVISIONER_ARGUMENT};
-pub use lookups::{Answer, Answers, LOOKUPS_SECTION, Lookup, Question, REGION_FACT};
+pub use lookups::{Answer, Answers, LOOKUPS_SECTION, Lookup, LookupQuestion, REGION_FACT};
 pub use new_attributes::{NEW_ATTRIBUTES_SECTION, NewAttributes};
 pub use origin::{ORIGIN_SECTION, PlanOrigin};
 pub use origin::{ReadOrigin, Variable};

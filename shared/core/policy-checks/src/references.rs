@@ -16,7 +16,7 @@ mod sentences;
 mod survey;
 
 use plangate_base::hashing::HashSet;
-use plangate_plan::document::{Answer, Lookup, PlanDocument, Question};
+use plangate_plan::document::{Answer, Lookup, LookupQuestion, PlanDocument};
 use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::RedactionPolicy;
 
@@ -48,7 +48,7 @@ pub fn lookups(
     }
     // A first plan has hundreds of new names, which must not use up the limit.
     all.extend(survey.changes().flat_map(|change| survey.new_names(change)).map(|(_, lookup)| lookup));
-    all.sort_by_key(|lookup| lookup.question == Question::Remarks);
+    all.sort_by_key(|lookup| lookup.question == LookupQuestion::Remarks);
 
     let mut seen = HashSet::default();
     all.retain(|lookup| seen.insert(lookup.key.clone()));

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use aws_smithy_runtime_api::client::orchestrator::HttpResponse;
 use plangate_catalog::lookups::SET;
-use plangate_plan::document::{Answer, Lookup, Question, REGION_FACT};
+use plangate_plan::document::{Answer, Lookup, LookupQuestion, REGION_FACT};
 use plangate_plan::provider_target::is_region;
 use serde_json::Value;
 
@@ -29,7 +29,7 @@ pub(super) fn read(
     let whole = serde_json::from_str(text).ok().filter(Value::is_object).or_else(|| xml::to_json(text))?;
     let content = whole.get(format!("{}Result", call.operation)).unwrap_or(&whole);
 
-    if let Question::Users { changed } = &lookup.question {
+    if let LookupQuestion::Users { changed } = &lookup.question {
         let is_changed = |user: &&Value| has_text(user, &|text| changed.iter().any(|end| text.ends_with(end)));
         let is_used = !at(content, &lookup.kind.users.as_ref()?.at).iter().all(is_changed);
         return Some(if is_used { Answer::InUse } else { Answer::Exists(BTreeMap::new()) });

@@ -22,11 +22,11 @@ pub struct Lookup {
     pub kind: &'static Kind,
     pub call: &'static Call,
     pub object: ObjectId,
-    pub question: Question,
+    pub question: LookupQuestion,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Question {
+pub enum LookupQuestion {
     /// Whether the object exists, and its facts.
     Exists,
     /// The same, where no finding depends on the answer.

@@ -68,7 +68,7 @@ fn of_use(broken: &BrokenReference, resource: &Resource<'_>) -> Option<Descripti
     let attribute = Text::name(&broken.attribute);
     let (detail, severity) = match (broken.problem, one.needed) {
         (ReferenceProblem::Unordered, _) => (
-            say!("by-text", "{attribute} has only its name, so the apply does not wait for it", attribute),
+            say!("by-text", "{attribute} names it in plain text, so the apply does not wait for it", attribute),
             Severity::High,
         ),
         (_, Needed::ToApply) => {

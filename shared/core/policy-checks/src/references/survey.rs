@@ -11,7 +11,7 @@ use plangate_catalog::{canonical, lookups};
 use plangate_plan::actions::Actions;
 use plangate_plan::address::{block_of_address, is_managed};
 use plangate_plan::clauses::Subject as _;
-use plangate_plan::document::{Lookup, Question, Row};
+use plangate_plan::document::{Lookup, LookupQuestion, Row};
 use plangate_plan::provider_target::is_region;
 use plangate_plan::value::Value;
 use plangate_redacted_plan::Shown;
@@ -137,14 +137,14 @@ impl<'w, 'm, 'd> Survey<'w, 'm, 'd> {
     pub(super) fn lookup_of_use(&self, change: Change<'m, 'd>, one: &Use) -> Option<Lookup> {
         let has_remark = one.target.kind.facts.values().any(|fact| fact.remark.is_some());
         match one.needed {
-            Needed::ToApply | Needed::ToRun => self.lookup(change, &one.target, Question::Exists),
-            Needed::Perhaps if has_remark => self.lookup(change, &one.target, Question::Remarks),
+            Needed::ToApply | Needed::ToRun => self.lookup(change, &one.target, LookupQuestion::Exists),
+            Needed::Perhaps if has_remark => self.lookup(change, &one.target, LookupQuestion::Remarks),
             Needed::Perhaps => None,
         }
     }
 
     pub(super) fn lookup_of_partner(&self, change: Change<'m, 'd>, one: &Use) -> Option<Lookup> {
-        self.lookup(change, one.partner.as_ref()?, Question::Exists)
+        self.lookup(change, one.partner.as_ref()?, LookupQuestion::Exists)
     }
 
     /// The names that a creation takes, unless the plan frees or imports them, or the configuration asks to overwrite.
@@ -166,7 +166,7 @@ impl<'w, 'm, 'd> Survey<'w, 'm, 'd> {
         let asked = names.into_iter().filter_map(|(attribute, target)| {
             let ownership = self.ownership(change, &target);
             let is_new = target.kind.has_chosen_name && !ownership.exists && !ownership.redacted.before;
-            let lookup = is_new.then(|| self.lookup(change, &target, Question::Exists))??;
+            let lookup = is_new.then(|| self.lookup(change, &target, LookupQuestion::Exists))??;
             Some(((attribute, target), lookup))
         });
         asked.collect()
@@ -187,7 +187,7 @@ impl<'w, 'm, 'd> Survey<'w, 'm, 'd> {
         if former.into_iter().flatten().any(|other| *other != kind && !users.shown_by.contains_key(*other)) {
             return None;
         }
-        let lookup = self.lookup(change, &target, Question::Users { changed: self.changed_users(users)? })?;
+        let lookup = self.lookup(change, &target, LookupQuestion::Users { changed: self.changed_users(users)? })?;
         Some(((attribute, target), Lookup { call: &users.call, ..lookup }))
     }
 
@@ -223,13 +223,13 @@ impl<'w, 'm, 'd> Survey<'w, 'm, 'd> {
         Some(texts)
     }
 
-    fn lookup(&self, change: Change<'m, 'd>, target: &Target, question: Question) -> Option<Lookup> {
+    fn lookup(&self, change: Change<'m, 'd>, target: &Target, question: LookupQuestion) -> Option<Lookup> {
         let location = self.location(change);
         let call = target.kind.call.as_ref().filter(|_| target.is_complete() && location.may_have(target))?;
 
         // The account is left out, because only a run knows that of the workspace.
         let provider = self.workspace.document.facts().aws.of_blocks.get(&block_of_address(&change.row.address));
-        let is_about_users = matches!(question, Question::Users { .. });
+        let is_about_users = matches!(question, LookupQuestion::Users { .. });
         let mut key =
             Digest::of(format!("{:?}", (provider, &location.region, target.digest(), is_about_users)).as_bytes()).hex();
         key.truncate(KEY_CHARS);

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_plan::document::{Answer, Lookup, Question};
+use plangate_plan::document::{Answer, Lookup, LookupQuestion};
 use plangate_policy_checks::references::{lookups, unanswered};
 
 use super::*;
@@ -132,7 +132,7 @@ fn a_deletion_fails_only_for_users_that_the_plan_leaves() {
     ]));
 
     let questions = Vec::from_iter(asked(&plan(&[subnet.clone(), machine])).into_iter().map(|one| one.question));
-    assert_eq!(questions, [Question::Users { changed: vec!["i-0a1b".to_owned()] }]);
+    assert_eq!(questions, [LookupQuestion::Users { changed: vec!["i-0a1b".to_owned()] }]);
     // No response tells which interfaces belong to a function.
     let function = delete("aws_lambda_function.a", json!({ "vpc_config": [{ "subnet_ids": [SUBNET] }] }));
     assert_eq!(names(&[subnet, function]), [""; 0]);
