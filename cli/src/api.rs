@@ -200,7 +200,9 @@ impl<'a> Api<'a> {
         let fitted = T::deserialize(&answer).map_err(|error| self.unexpected(&error))?;
         let mut unread = self.unread.lock().unwrap_or_else(PoisonError::into_inner);
         let first = unknown.iter().find(|unknown| unknown.code.is_some()).or(unknown.first());
-        if let Some(first) = first.filter(|_| unread.is_empty()) {
+        if unread.is_empty()
+            && let Some(first) = first
+        {
             self.console.note(&inert(&format!(
                 "your plangate installation is newer than this CLI: update the CLI to see {first}"
             )));

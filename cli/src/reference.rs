@@ -59,7 +59,7 @@ fn command(this: &clap::Command) -> Value {
 }
 
 fn argument(this: &clap::Arg) -> Value {
-    let defaults = this.get_default_values().iter().filter(|_| this.get_action().takes_values());
+    let defaults = if this.get_action().takes_values() { this.get_default_values() } else { &[] };
     let values = this.get_possible_values();
     json!({
         "name": this.to_string(),
@@ -67,6 +67,6 @@ fn argument(this: &clap::Arg) -> Value {
         "global": this.is_global_set() || this.get_id() == "help",
         "help": this.get_long_help().or(this.get_help()).map(ToString::to_string),
         "values": values.iter().filter(|value| !value.is_hide_set()).map(|value| value.get_name()).collect::<Value>(),
-        "defaults": defaults.map(|value| value.to_string_lossy()).collect::<Value>(),
+        "defaults": defaults.iter().map(|value| value.to_string_lossy()).collect::<Value>(),
     })
 }

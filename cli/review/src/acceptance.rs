@@ -88,9 +88,10 @@ pub(crate) fn identify(summary: &mut PlanSummary<'_>, plan: &JudgedPlan, review_
     }
 
     for (address, change) in &mut summary.unreviewable {
-        let Some(sources) = fingerprints.get(address).filter(|_| !completion.hides_access_of(address)) else {
+        let Some(sources) = fingerprints.get(address) else { continue };
+        if completion.hides_access_of(address) {
             continue;
-        };
+        }
         let digests = changes.entry(address.clone()).or_default();
         digests.extend(sources);
         let name = path.as_deref().unwrap_or(summary.name.trim_start_matches("./"));

@@ -62,10 +62,10 @@ impl Batch {
         let mut units =
             log.start.and_then(|start| Units::find(start, paths.iter().chain(&arguments.configuration), &inputs));
         let mut roots = root_modules(arguments, &inputs, &log.path);
-        inputs.retain(|input| match units.as_mut().filter(|_| unit_of_input(input).is_some()) {
-            Some(units) => units.is_new(input),
+        inputs.retain(|input| match &mut units {
+            Some(units) if unit_of_input(input).is_some() => units.is_new(input),
             // The file is then incomplete, or left from an earlier run.
-            None => !has_failed,
+            _ => !has_failed,
         });
         batch.load(inputs, units.as_mut(), policy);
 
@@ -98,9 +98,15 @@ impl Batch {
             let mut documents =
                 Vec::from_iter(loaded.into_iter().filter_map(|one| one.map_err(|error| self.errors.push(error)).ok()));
 
-            // A failed unit's state has secrets too.
-            documents.iter().filter(|_| self.has_several_plans).for_each(|json| self.outputs.learn(json, policy));
-            if let Some(units) = units.as_mut().filter(|_| unit_of_input(&input).is_some()) {
+            // Before failed units are left out, because their states have secrets too.
+            if self.has_several_plans {
+                for json in &documents {
+                    self.outputs.learn(json, policy);
+                }
+            }
+            if let Some(units) = &mut units
+                && unit_of_input(&input).is_some()
+            {
                 documents.retain(|json| units.is_planned(&input, json));
             }
             let is_read_again =

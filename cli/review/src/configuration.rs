@@ -62,8 +62,12 @@ pub(crate) fn working_directory(root: &Path) -> PathBuf {
     let mut copies =
         entries.filter(|entry| entry.file_name() == TERRAGRUNT_FILE && std::fs::read(entry.path()).ok() == unit);
 
-    let only = copies.next().filter(|_| copies.next().is_none());
-    only.as_ref().and_then(|file| file.path().parent()).unwrap_or(root).to_owned()
+    if let Some(only) = copies.next()
+        && copies.next().is_none()
+    {
+        return only.path().parent().unwrap_or(root).to_owned();
+    }
+    root.to_owned()
 }
 
 /// Returns the Terragrunt unit whose cache has `path`.

@@ -72,7 +72,10 @@ impl PlanInput {
 
     /// Takes a file below `top` unless it is known not to be a plan, so that a damaged plan is an error.
     fn discover(path: &Path, top: &Path, configuration: Option<&Path>) -> Option<Self> {
-        let name = path.file_name().filter(|_| path.is_file())?.to_string_lossy().to_lowercase();
+        if !path.is_file() {
+            return None;
+        }
+        let name = path.file_name()?.to_string_lossy().to_lowercase();
         let name = name.trim_end_matches(".gz");
         let is_named_plan =
             name.trim_end_matches(".json").ends_with("tfplan") || name == "plan.json" || name.ends_with(".plan");

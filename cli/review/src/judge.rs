@@ -165,9 +165,13 @@ impl Judge {
             None
         };
 
-        let files = directory.as_ref().filter(|_| redaction.has_all_files);
-        let fingerprints =
-            files.map(|files| fingerprints::of_unknown_values(parsed, &assessment, files, &self.redactions));
+        let fingerprints = if redaction.has_all_files
+            && let Some(files) = &directory
+        {
+            fingerprints::of_unknown_values(parsed, &assessment, files, &self.redactions)
+        } else {
+            Fingerprints::default()
+        };
 
         let usage =
             self.has_several_plans.then(|| PlanUsage::new(&plan, &projection, &self.policy, account.as_deref()));
@@ -181,7 +185,7 @@ impl Judge {
             severities: Vec::new(),
             rules_account: unredacted_account.or_else(|| own_account::from_plan(&plan, projection.view().ok()?)),
             has_ignored_files: why_ignored.is_some(),
-            fingerprints: fingerprints.unwrap_or_default(),
+            fingerprints,
             redactions: redaction_notes(&projection, &plan, &self.redactions, note_count),
             projection: projection.into_shown(),
             facts,
@@ -206,8 +210,14 @@ impl Judge {
         if plan.facts().failed_checks.is_empty() {
             return BTreeMap::new();
         }
-        let files = directory.filter(|_| redaction.has_all_files).map(|files| files.to_configuration(Vec::new()));
-        let known = files.map(|files| CheckMessages::new(plan, &self.redactions, files, &redaction.secrets));
+        let known = if redaction.has_all_files
+            && let Some(directory) = directory
+        {
+            let files = directory.to_configuration(Vec::new());
+            Some(CheckMessages::new(plan, &self.redactions, files, &redaction.secrets))
+        } else {
+            None
+        };
         checks::read(&json.bytes, known.as_ref())
     }
 

@@ -22,8 +22,12 @@ pub(crate) fn short_names(plans: &[(&Path, Option<usize>)]) -> Vec<String> {
 
 /// Names a plan by its path in its git repository, which is the same from every directory. `None` outside a repository.
 pub(crate) fn in_repository(path: &Path, number: Option<usize>) -> Option<String> {
+    if path == Path::new("-") {
+        return None;
+    }
+
     // Links stay, because a build system's link can lead to another directory each time.
-    let file = std::path::absolute(path).ok().filter(|_| path != Path::new("-"))?;
+    let file = std::path::absolute(path).ok()?;
     let file = file.components().fold(PathBuf::new(), |mut file, step| {
         if step == Component::ParentDir {
             file.pop();

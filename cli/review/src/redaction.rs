@@ -52,11 +52,11 @@ pub(crate) fn like_a_run(
 ) -> Redaction {
     // A runner's record of other states is knowledge.
     let remote = if guesses || !plan.is_bare() { RemoteOutputRule::FromPlan } else { RemoteOutputRule::Ignored };
-    let current = directory.filter(|_| !is_outdated);
+    let current = if is_outdated { None } else { directory };
     let mut files = current.map(|directory| directory.to_configuration(Vec::new())).unwrap_or_default();
     let has_all_modules = outline.is_covered_by(&files.modules);
     // Redaction concludes from the absence of a `dynamic` block, so it must not get a partial list.
-    if let Some(directory) = current.filter(|_| has_all_modules) {
+    if has_all_modules && let Some(directory) = current {
         plan.set_dynamic_blocks(directory.dynamic_blocks());
     }
     let mut secrets = find(plan, policy, Some(&files), remote);

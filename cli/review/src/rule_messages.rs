@@ -18,14 +18,15 @@ pub(crate) fn add_to(finding: &mut Finding, rules: &Explanation, records: &[Find
     let messages = BTreeSet::from_iter(rules.denials.iter().filter_map(|Member { rule, address, message }| {
         let message = message.as_ref()?;
         // An address that the plan does not have is in no record.
-        let is_own = match address
-            .as_ref()
-            .filter(|_| records.iter().any(|one| one.address == *address && one.path.as_ref() == Some(rule)))
-        {
-            Some(address) => {
+        let is_own = match address {
+            Some(address)
+                if records
+                    .iter()
+                    .any(|one| one.address.as_ref() == Some(address) && one.path.as_ref() == Some(rule)) =>
+            {
                 finding.subjects.iter().any(|one| one.address == *address && one.path.as_ref() == Some(rule))
             }
-            None => finding.custom_rule.as_ref() == Some(rule),
+            _ => finding.custom_rule.as_ref() == Some(rule),
         };
         is_own.then(|| format!("{} says {}", code(rule), quote(message)))
     }));

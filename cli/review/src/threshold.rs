@@ -29,7 +29,8 @@ impl Threshold {
             |why: fn(&PlanSummary<'_>) -> Option<String>| review.plans.iter().find_map(|plan| Some((plan, why(plan)?)));
         let (plan, why) = gravest.map(|(plan, finding)| (plan, describe(finding))).or_else(|| match self {
             Self::Unchecked => first(not_routine),
-            Self::Severity(_) => first(unreviewable).filter(|_| !allows_unknown),
+            Self::Severity(_) if allows_unknown => None,
+            Self::Severity(_) => first(unreviewable),
         })?;
 
         let place = if review.plans.len() > 1 { format!(" in `{}`", plan.name) } else { String::new() };

@@ -58,7 +58,9 @@ impl Units {
     /// Whether the run has written the file. It is not opened.
     pub(crate) fn is_new(&mut self, input: &PlanInput) -> bool {
         let modified = input.path.metadata().and_then(|metadata| metadata.modified()).ok();
-        if let Some(unit) = unit_of_input(input).filter(|_| modified.is_some()) {
+        if modified.is_some()
+            && let Some(unit) = unit_of_input(input)
+        {
             self.record(unit, UnitResult::OldPlan);
         }
         modified.is_some_and(|time| time + FILE_CLOCK_TICK >= self.start)

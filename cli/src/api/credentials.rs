@@ -38,7 +38,10 @@ pub(crate) fn may_ask() -> bool {
 
 /// Says why the chain has no credentials.
 pub(crate) fn explain(runtime: &Runtime, error: &CredentialsError) -> String {
-    let of_network = network_cause(error).filter(|_| !matches!(error, CredentialsError::CredentialsNotLoaded(_)));
+    let of_network = match error {
+        CredentialsError::CredentialsNotLoaded(_) => None,
+        _ => network_cause(error),
+    };
     inert(&problem_of_profile(runtime).or(of_network).unwrap_or_else(|| cause(error)))
 }
 

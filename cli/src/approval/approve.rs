@@ -66,14 +66,16 @@ pub(crate) fn approve(api: &Api<'_>, console: &Console, mut args: Approve) -> Re
         }
         answer => answer?,
     };
-    let Some(view) = answer.applying().filter(|_| args.watch) else {
-        if console.json {
-            console.out_json(&answer)?;
-        }
-        return Ok(Exit::Success);
-    };
-    let view = follow(api, console, view.clone(), Until::End, args.interval)?;
-    print_outcome(api, console, &view)
+    if args.watch
+        && let Some(view) = answer.applying()
+    {
+        let view = follow(api, console, view.clone(), Until::End, args.interval)?;
+        return print_outcome(api, console, &view);
+    }
+    if console.json {
+        console.out_json(&answer)?;
+    }
+    Ok(Exit::Success)
 }
 
 /// Refuses an approval by the proposer as the API would, but before the person has read the whole change.
@@ -302,9 +304,11 @@ fn approve_several(api: &Api<'_>, console: &Console, args: &Approve) -> Result<E
             }
         }
     }
-    for view in answers.iter_mut().filter(|_| args.watch).filter_map(|answer| answer.applying()) {
-        *view = follow(api, console, view.clone(), Until::End, args.interval)?;
-        exits.push(if console.json { Exit::of(view.run.status) } else { print_outcome(api, console, view)? });
+    if args.watch {
+        for view in answers.iter_mut().filter_map(|answer| answer.applying()) {
+            *view = follow(api, console, view.clone(), Until::End, args.interval)?;
+            exits.push(if console.json { Exit::of(view.run.status) } else { print_outcome(api, console, view)? });
+        }
     }
     if console.json {
         console.out_json(&answers)?;

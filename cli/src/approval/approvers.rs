@@ -203,9 +203,10 @@ fn write(folder: &Path, version: u32, parameter: &ApproversParameter) -> Result<
 /// Explains what must happen until the last version in a folder counts, which these people have signed.
 fn report(console: &Console, folder: &Path, list: &VersionedList, signed_by: Vec<Person>) -> Result<Exit, CliError> {
     let Some(latest) = list.latest() else { return Ok(Exit::Success) };
-    let unsigned = list.current.as_ref().filter(|_| list.next.is_some());
-    let missing_signatures =
-        unsigned.map_or(0, |current| current.required_for_change().saturating_sub(signed_by.len()));
+    let missing_signatures = match &list.current {
+        Some(current) if list.next.is_some() => current.required_for_change().saturating_sub(signed_by.len()),
+        _ => 0,
+    };
     let file = approver_lists::file(folder, latest.version());
     let parameter = approvers_parameter(&list.workspace, latest.version());
     let folder = quoted_path(folder);

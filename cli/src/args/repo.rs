@@ -135,7 +135,10 @@ fn policy(text: &str) -> Result<String, String> {
 
 fn iam_arn(text: &str, kinds: &[&str]) -> Option<String> {
     let (partition, rest) = text.trim().split_once(":iam::")?;
-    let (_, resource) = rest.split_once(':').filter(|_| partition.starts_with("arn:aws"))?;
+    if !partition.starts_with("arn:aws") {
+        return None;
+    }
+    let (_, resource) = rest.split_once(':')?;
     kinds.iter().any(|kind| resource.starts_with(kind)).then(|| text.trim().to_owned())
 }
 

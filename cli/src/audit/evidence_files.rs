@@ -183,7 +183,7 @@ fn write_files(folder: &ExportFolder, selection: Selection) -> Result<usize, Cli
     let mut wanted = Vec::new();
     for run in BTreeSet::from_iter(contents.runs.iter().chain(contents.accepted())) {
         let evidence = read_run(&mut chains, &ledgers, run)?;
-        let projection = evidence.projection().filter(|_| contents.runs.contains(run));
+        let projection = if contents.runs.contains(run) { evidence.projection() } else { None };
         wanted.extend(projection.into_iter().chain(evidence.judgement()).map(|stored| ((), stored)));
     }
     projections::read_each(

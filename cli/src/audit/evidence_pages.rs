@@ -74,7 +74,7 @@ impl RunEvidence<'_> {
 
     /// [`Self::recorded_projection`], unless it was purged.
     pub(super) fn projection(&self) -> Option<StoredRedactedPlan> {
-        self.recorded_projection().filter(|_| self.purge().is_none())
+        if self.purge().is_some() { None } else { self.recorded_projection() }
     }
 
     /// The projection that was shown for the decision, or without one that of the plan.
@@ -89,7 +89,7 @@ impl RunEvidence<'_> {
 
     /// [`Self::recorded_judgement`], unless it was purged.
     pub(super) fn judgement(&self) -> Option<StoredRedactedPlan> {
-        self.recorded_judgement().filter(|_| self.purge().is_none())
+        if self.purge().is_some() { None } else { self.recorded_judgement() }
     }
 
     /// The judgement that was shown for the decision.

@@ -173,7 +173,7 @@ fn read(folder: &ExportFolder, args: &AuditReport, live_bucket: Option<String>) 
     let exceptions = serde_json::json!(exceptions);
 
     // A later change can have the id of an object that was created in the period.
-    let wanted = Decisions { to: to.filter(|_| args.resource.is_none()), ..args.decisions.clone() };
+    let wanted = Decisions { to: if args.resource.is_some() { None } else { to }, ..args.decisions.clone() };
     decisions.retain(|decision| wanted.contains(decision.decided_at));
     let mut unsearched = Vec::new();
     if let Some(resource) = &args.resource {

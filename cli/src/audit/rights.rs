@@ -95,7 +95,10 @@ impl Question<'_> {
             let places = self.places(&grant, period, &workspaces);
             for holder in people.holders(&grant, period) {
                 let actions = self.actions(&grant, holder.bot);
-                for place in places.iter().filter(|_| !actions.is_empty()) {
+                if actions.is_empty() {
+                    continue;
+                }
+                for place in &places {
                     found.rights.extend(common(place.period, holder.period).map(|period| Right {
                         person: holder.person.to_owned(),
                         bot: holder.bot,
@@ -111,9 +114,10 @@ impl Question<'_> {
                 }
             }
         }
-        let why = "the audit log does not record this workspace's namespace, so permissions granted by namespace may be missing";
-        let unplaced = workspaces.by_namespace.get(&None).filter(|_| needs_namespaces).into_iter().flatten();
-        found.unanswered.extend(unplaced.map(|entry| gap(DocumentKind::Workspace, *entry, why)));
+        if needs_namespaces && let Some(unplaced) = workspaces.by_namespace.get(&None) {
+            let why = "the audit log does not record this workspace's namespace, so permissions granted by namespace may be missing";
+            found.unanswered.extend(unplaced.iter().map(|entry| gap(DocumentKind::Workspace, *entry, why)));
+        }
         found.rights.sort();
         found.rights.dedup_by(|next, right| right.absorb(next));
         found

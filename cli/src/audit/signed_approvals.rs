@@ -243,9 +243,10 @@ fn deleted(
             )));
         }
     }
-    Ok(signed
-        .filter(|_| !is_known)
-        .map(|(run, _)| format!("the approver list no longer exists, although `{run}` needed signatures")))
+    if is_known {
+        return Ok(None);
+    }
+    Ok(signed.map(|(run, _)| format!("the approver list no longer exists, although `{run}` needed signatures")))
 }
 
 fn finding(chain: &Chain, fault: Fault) -> Finding {

@@ -21,7 +21,10 @@ fn lines(text: &str) -> impl Iterator<Item = (&str, bool)> {
 fn heading(line: &str) -> Option<(usize, String)> {
     let title = line.trim_start_matches('#');
     let level = line.len() - title.len();
-    let title = title.strip_prefix(' ').filter(|_| level > 0)?.trim().to_lowercase().replace(' ', "-");
+    if level == 0 {
+        return None;
+    }
+    let title = title.strip_prefix(' ')?.trim().to_lowercase().replace(' ', "-");
     Some((level, title.chars().filter(|letter| letter.is_alphanumeric() || matches!(letter, '-' | '_')).collect()))
 }
 
@@ -37,8 +40,11 @@ pub(crate) fn section<'a>(text: &'a str, anchor: &str) -> Option<&'a str> {
     let mut headings = lines(text).filter_map(|(line, is_prose)| {
         let start = position;
         position += line.len();
-        follows_alias |= is_prose && alias(line) == Some(anchor);
-        heading(line).filter(|_| is_prose).map(|(level, name)| (start, level, follows_alias || name == anchor))
+        if !is_prose {
+            return None;
+        }
+        follows_alias |= alias(line) == Some(anchor);
+        heading(line).map(|(level, name)| (start, level, follows_alias || name == anchor))
     });
     let (start, level, _) = headings.find(|(_, _, is_wanted)| *is_wanted)?;
     let end = headings.find(|(_, next, _)| *next <= level).map_or(text.len(), |(end, _, _)| end);

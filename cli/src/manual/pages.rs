@@ -42,7 +42,8 @@ pub(crate) fn titled(name: &str) -> Option<Page> {
     let exact = listed.iter().chain(&headings).find(|(title, _)| *title == wanted);
     let partial = [&listed, &headings].into_iter().find_map(|titles| {
         let mut found = titles.iter().filter(|(title, _)| wanted.iter().all(|word| title.contains(word)));
-        found.next().filter(|_| found.next().is_none())
+        let first = found.next()?;
+        if found.next().is_some() { None } else { Some(first) }
     });
     named(exact.or(partial)?.1)
 }

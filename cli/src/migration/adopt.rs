@@ -40,10 +40,13 @@ pub(crate) fn adopt(api: &Api<'_>, console: &Console, args: &RepoAdopt) -> Resul
     {
         return Err(CliError::Usage(format!("`--by-hand {}` is no workspace of these directories", inert(name))));
     }
-    let replacer = chosen.first().filter(|_| args.replace);
-    let replacer = replacer
-        .map(|first| BreakGlassUser::sign_in(console, &args.login, &first.remote.spec.state.region))
-        .transpose()?;
+    let replacer = if args.replace
+        && let Some(first) = chosen.first()
+    {
+        Some(BreakGlassUser::sign_in(console, &args.login, &first.remote.spec.state.region)?)
+    } else {
+        None
+    };
 
     let copier = Copier { api, console, migration: &migration, args, replacer, writers: Writers::default() };
     let mut outcomes = in_parallel(&chosen, |workspace| copier.copy(workspace));
@@ -93,8 +96,8 @@ impl Copier<'_> {
             return outcome;
         }
         let top = &self.migration.repository.top;
-        let awaited =
-            workspace.remote.spec.old_state.as_deref().filter(|_| workspace.record.is(MigrationStatus::AwaitingState));
+        let awaits_state = workspace.record.is(MigrationStatus::AwaitingState);
+        let awaited = if awaits_state { workspace.remote.spec.old_state.as_deref() } else { None };
         if let Err(cause) = workspace.check_location(awaited) {
             return workspace.report(self.console, Err(cause));
         }

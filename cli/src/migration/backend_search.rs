@@ -147,8 +147,10 @@ fn with_env_of_its_path(top: &Path, default: LocalWorkspace, is_named: bool) -> 
 
 /// One run for each backend file of a neighboring root module that completes this one's backend, and leaves it its own key.
 fn states_of_shared_files(top: &Path, default: &LocalWorkspace, hints: &Hints) -> Vec<Retry> {
-    let is_open = hints.keeps_states && default.assignment.backend_config.is_empty();
-    let Some(parent) = Path::new(&default.folder).parent().filter(|_| is_open) else { return Vec::new() };
+    if !hints.keeps_states || !default.assignment.backend_config.is_empty() {
+        return Vec::new();
+    }
+    let Some(parent) = Path::new(&default.folder).parent() else { return Vec::new() };
 
     let mut found = Vec::new();
     let near = files::all(&top.join(parent)).into_iter().map(|file| parent.join(file));

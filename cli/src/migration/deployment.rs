@@ -279,7 +279,9 @@ impl<'p> Deployment<'p> {
                 file.add(&["workspaces", workspace.name(), "pull_requests"], "decide", json!(true))?;
             }
         }
-        if let Some(policy) = self.plan_policy().filter(|_| !defaults.parameters.contains_key("PlanPolicyArns")) {
+        if let Some(policy) = self.plan_policy()
+            && !defaults.parameters.contains_key("PlanPolicyArns")
+        {
             file.add(&["workspaces", workspace.name(), "parameters"], "PlanPolicyArns", json!(policy))?;
         }
         Ok(())
@@ -339,7 +341,9 @@ fn set_state(file: &JsonFile, workspace: &LocalWorkspace, common: &Common<'_>) -
         file.replace(&settings, "beside", json!(null))?;
     }
     let kept = file.field(&settings, "backend").and_then(|backend| KeptBackend::deserialize(backend).ok());
-    if let Some(backend) = kept.filter(|_| common.args.seal_state) {
+    if common.args.seal_state
+        && let Some(backend) = kept
+    {
         file.set(&settings, "old_state", json!(backend.location().url()))?;
         file.replace(&settings, "backend", json!(null))?;
     }

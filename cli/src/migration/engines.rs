@@ -101,7 +101,10 @@ impl Writers {
         own: &Engine,
         state: &StateFile,
     ) -> Option<EngineName> {
-        let version = state.engine_version.as_ref().filter(|version| **version != own.version);
+        if state.engine.is_some() {
+            return state.engine;
+        }
+        let version = state.engine_version.as_ref().filter(|version| **version != own.version)?;
         let pinned = || match pinned_engines(top, &workspace.folder).as_slice() {
             [only] => Some(only.name),
             _ => None,
@@ -115,11 +118,8 @@ impl Writers {
                 .chain(installed_engines())
                 .collect()
         };
-        let installed = || {
-            let mut engines = self.installed.get_or_init(all).iter();
-            engines.find(|engine| Some(&engine.version) == version).map(|engine| engine.name)
-        };
-        state.engine.or_else(|| version.and_then(|_| installed().or_else(pinned)))
+        let installed = self.installed.get_or_init(all).iter().find(|engine| engine.version == *version);
+        installed.map(|engine| engine.name).or_else(pinned)
     }
 }
 

@@ -45,7 +45,7 @@ pub(super) fn resolve(workspace: &LocalWorkspace) -> Result<Resolved, String> {
     // This proves that the table exists where its ARN says.
     s3.is_locked()?;
 
-    let named_key = settings.text("kms_key_id").filter(|_| settings.is_on("encrypt"));
+    let named_key = if settings.is_on("encrypt") { settings.text("kms_key_id") } else { None };
     let table = settings.text("dynamodb_table").map(|name| s3.own_arn("dynamodb", "table", name)).transpose()?;
     let backend = KeptBackend {
         bucket: location.bucket,

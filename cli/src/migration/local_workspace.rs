@@ -133,7 +133,10 @@ impl LocalWorkspace {
 
     /// Returns the bucket and the key of its state, if that is in S3.
     pub(super) fn s3_object(&self) -> Option<(String, String)> {
-        let location = self.location().ok().filter(|_| self.has_s3_backend())?;
+        if !self.has_s3_backend() {
+            return None;
+        }
+        let location = self.location().ok()?;
         let (bucket, key) = location.strip_prefix("s3://")?.split_once('/')?;
         Some((bucket.to_owned(), key.to_owned()))
     }

@@ -97,7 +97,9 @@ fn require_no_state(migration: &Migration, workspace: &Workspace) -> Result<(), 
     if kept.is_some() && state.is_some() {
         return Err(format!("`{}` exists, and plans use it", backend.url()));
     }
-    if let Some(name) = local.engine_workspace.as_ref().filter(|_| kept.is_some()) {
+    if kept.is_some()
+        && let Some(name) = &local.engine_workspace
+    {
         return Err(format!("create its empty state with `tofu workspace new {name}`"));
     }
     if state.is_some_and(|object| !is_empty(object.bytes)) {

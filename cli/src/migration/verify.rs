@@ -96,9 +96,13 @@ impl<'a> Verifier<'a> {
             let is_verified = |one: &&Workspace| {
                 outcome.status == Status::Complete && (one.record.is_verified() || outcome.run.is_some())
             };
-            match workspace.filter(is_verified).filter(|_| has_waited).map(|one| (one, self.confirm(one))) {
-                Some((workspace, Err(obstacle))) => advice::report(self.console, workspace, obstacle),
-                _ => outcome.clone(),
+            if has_waited
+                && let Some(workspace) = workspace.filter(is_verified)
+                && let Err(obstacle) = self.confirm(workspace)
+            {
+                advice::report(self.console, workspace, obstacle)
+            } else {
+                outcome.clone()
             }
         })
     }

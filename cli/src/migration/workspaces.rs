@@ -183,7 +183,9 @@ impl Migration {
             }
         }
         for (conflict, workspace) in conflicts(&workspaces).into_iter().zip(&mut workspaces) {
-            if let Some(conflict) = conflict.filter(|_| workspace.is_chosen) {
+            if workspace.is_chosen
+                && let Some(conflict) = conflict
+            {
                 workspace.is_chosen = false;
                 failures.push(workspace.report(console, Err(conflict)));
             }

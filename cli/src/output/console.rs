@@ -145,8 +145,9 @@ impl Console {
     /// Says how to read the page of the manual that the command has cited, if any.
     pub(crate) fn explain_citation(&self, failed: bool) {
         let take = |cited: &Mutex<Option<String>>| cited.lock().ok()?.take();
+        let in_results = take(&self.cited_in_results);
         // A result that goes to a file or a program, like a schema, is no advice. The failure of a run in a job's log is.
-        let in_results = take(&self.cited_in_results).filter(|_| !self.json && (self.out_terminal || failed));
+        let in_results = if !self.json && (self.out_terminal || failed) { in_results } else { None };
         if let Some(cited) = in_results.or_else(|| take(&self.cited_in_messages)) {
             self.note(&self.err_paint.tone(Tone::Dim, &citations::hint(&cited)));
         }

@@ -63,13 +63,17 @@ pub(crate) fn project(console: &Console, args: &Project) -> Result<Exit, CliErro
     let build = || projected.view().map(|view| Overview::of(view).with_redaction_notes(&notes));
     let (built, digest) = parallel::join(projected.bytes().len() / 1024, build, || projected.digest());
     let mut overview = built.map_err(|error| CliError::Projection(error.to_string()))?;
-    overview.notes.extend(overview.unreadable_changes().filter(|_| notes.is_empty()));
+    if notes.is_empty() {
+        overview.notes.extend(overview.unreadable_changes());
+    }
     overview.notes.extend(overview.unreviewable_warning().map(|warning| warning.to_note()));
     overview.notes.extend(overview.unreadable_access().map(|note| format!("Warning: {note}")));
     overview.notes.extend(overview.instance_refresh().map(|note| format!("{note}.")));
     overview.notes.extend(targets.iter().map(format::provider));
     if let Some(file) = &args.change.html {
-        overview.notes.extend(overview.unreadable_changes().filter(|_| !notes.is_empty()));
+        if !notes.is_empty() {
+            overview.notes.extend(overview.unreadable_changes());
+        }
         let name = args.file.file_name().unwrap_or_default().to_string_lossy();
         let heading = if name == "-" { "plan" } else { &*name };
         let page = Page { heading, run: None, overview: &overview, projection: digest };

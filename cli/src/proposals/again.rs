@@ -32,7 +32,7 @@ pub(super) fn request(
     let view = api.run(id)?;
     // The change that its title names is applied, so the new run has another one.
     let is_spent = view.run.status == Status::Applied && view.run.options.is_default();
-    let again = Message::shortened(&format!("Apply the files of {id} again")).filter(|_| is_spent);
+    let again = if is_spent { Message::shortened(&format!("Apply the files of {id} again")) } else { None };
     let request = repetition(api, &view, message.or(again))?;
     if let Some(later) = applied_after(api, &view.run) {
         console.note(&format!(

@@ -78,7 +78,9 @@ pub(crate) fn build_bundle(
     let refusal = bundle.refusal_by_new_workspaces();
     if bundle.depends_on_paths() || refusal.is_some() {
         let top_folder = paths(&bundle)?.map(|paths| paths.top_folder.unwrap_or_else(|| own.clone()));
-        if let Some(refusal) = refusal.filter(|_| top_folder.is_some()) {
+        if top_folder.is_some()
+            && let Some(refusal) = refusal
+        {
             return Err(refusal.into());
         }
         if top_folder.as_ref() != Some(&own) {
@@ -131,8 +133,9 @@ fn explain_lock_file(
             ));
         }
         (Ok(bundle), _) => {
-            let single = bundle.single_platform_provider().filter(|_| platform != Some(&this_platform()));
-            if let Some(provider) = single {
+            if let Some(provider) = bundle.single_platform_provider()
+                && platform != Some(&this_platform())
+            {
                 let runner = platform.map_or("another platform".to_owned(), inert);
                 let is_terraform = provider.starts_with("registry.terraform.io/");
                 let written_by = if is_terraform { Dialect::Terraform } else { Dialect::OpenTofu };

@@ -82,7 +82,7 @@ impl Proposal {
             background.purpose(&source.planned(), bundle.sources(), workspace.commit.as_ref(), self.message.clone());
         // The last commit and its pull request have not asked for this.
         let has_own_aim = self.options.destroy || self.options.refresh_only || !self.options.replace.is_empty();
-        if let Some(purpose) = purpose.as_mut().filter(|_| has_own_aim) {
+        if has_own_aim && let Some(purpose) = &mut purpose {
             (purpose.message, purpose.pull_request) = (self.message, None);
         }
         let request = ProposeRequest {

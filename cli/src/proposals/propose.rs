@@ -45,7 +45,7 @@ pub(crate) fn propose(api: &Api<'_>, console: &Console, args: Propose) -> Result
     };
     let (view, exit) = submit(api, console, ProposeRequest { after, urgent, cancel_waiting, ..request }, followed)?;
     let is_refused = view.run.guardrails.as_ref().is_some_and(|judged| !judged.eligible);
-    if let Some((folder, values)) = search.filter(|_| is_refused) {
+    if is_refused && let Some((folder, values)) = search {
         let search = Reassemble { run: RunName::Id(view.run.id), folder, values, yes: false, write: false, interval };
         // The outcome of the run counts, with or without a variant.
         if let Err(error) = reassemble(api, console, &search) {
@@ -72,7 +72,9 @@ pub(super) fn report(
     answer: RunAnswer,
     followed: Option<(Until, f64)>,
 ) -> Result<(RunView, Exit), CliError> {
-    if let Some(url) = answer.run.console.as_ref().filter(|_| !console.json) {
+    if !console.json
+        && let Some(url) = &answer.run.console
+    {
         console.note(&format!("console: {}", inert(url)));
     }
     if let Some(notice) = answer.run.run.branch_notice() {

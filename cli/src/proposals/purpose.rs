@@ -63,7 +63,9 @@ impl Background {
         if is_unrelated && !is_open_request {
             purpose.message = None;
             // The run of a job belongs to the merge that has started it.
-            purpose.pull_request.take_if(|_| job.is_none());
+            if job.is_none() {
+                purpose.pull_request = None;
+            }
         }
         purpose.message = message.or(purpose.message);
         (!purpose.is_empty()).then_some(purpose)

@@ -44,10 +44,11 @@ pub(super) fn choose(api: &Api<'_>, console: &Console, args: &Rollback) -> Resul
     let at = run.ended_at.map(moment).unwrap_or_default();
     console.note(&format!("rolling back to the configuration of {}, which {event} at {at}", run.id));
     // A plan without changes may have been an experiment.
-    let former =
-        applies.and_then(|applies| applies.former).filter(|_| args.to.is_none() && run.status != Status::Applied);
-    if let Some(former) =
-        former.filter(|former| applies.is_some_and(|applies| older_providers(former, applies.last).is_none()))
+    if args.to.is_none()
+        && run.status != Status::Applied
+        && let Some(applies) = applies
+        && let Some(former) = applies.former
+        && older_providers(former, applies.last).is_none()
     {
         console
             .note(&format!("to return to the last configuration that was applied instead, add `--to {}`", former.id));

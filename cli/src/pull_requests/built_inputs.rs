@@ -26,15 +26,25 @@ pub(super) fn doubt_earlier_builds(api: &Api<'_>, top: &Path, workspaces: &mut [
         documents => documents.ok(),
     };
     let were_built = in_parallel(workspaces, |workspace| {
-        let id =
-            workspace.id.as_ref().ok().filter(|_| !workspace.is_affected && top.join(&workspace.folder).is_dir())?;
+        let id = workspace.id.as_ref().ok()?;
+        if workspace.is_affected || !top.join(&workspace.folder).is_dir() {
+            return None;
+        }
         let Some(documents) = &documents else { return Some(true) };
         let status = documents.iter().find(|document| document.id == id.as_str())?.status.as_ref()?;
-        let mut runs = BTreeSet::from_iter(status.last_apply.iter().filter(|_| !status.destroyed));
+        let mut runs = BTreeSet::new();
+        if !status.destroyed {
+            runs.extend(&status.last_apply);
+        }
         runs.extend(status.run.iter().chain(status.unapplied.iter().map(|merge| &merge.run)));
         // Git tracks no unit of a stack. Without an apply to compare with, as in side-by-side mode, each plan would cause the next.
         let is_endless = status.last_apply.is_none() && workspace.folder.split('/').any(|name| name == STACK_FOLDER);
-        runs.extend(status.last_run.iter().map(|last| &last.id).filter(|_| !status.destroyed && !is_endless));
+        if !status.destroyed
+            && !is_endless
+            && let Some(last) = &status.last_run
+        {
+            runs.insert(&last.id);
+        }
         let mut runs = runs.into_iter().map(|id| api.get::<RunAnswer>(&["v1", "runs", id.as_str()], &[]).ok());
         Some(runs.any(|answer| answer.is_none_or(|answer| has_built_file(&answer.run.run))))
     });

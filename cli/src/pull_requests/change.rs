@@ -73,16 +73,16 @@ impl Changeset {
         let range = range(&git, &head, job.as_ref(), args)?;
         let target = target_branch(&git, &head, job.as_ref(), args)?;
         let address = args.pull_request.clone().or_else(|| pull_request(&git, job.as_ref()));
+        let is_merged = range.target == head.as_str();
         Ok(Self {
             pull_request: address.as_ref().and_then(PullRequestId::of),
-            push: push(&git, job.as_ref(), &range)
-                .filter(|_| range.target == head.as_str() && args.pull_request.is_none()),
+            push: if is_merged && args.pull_request.is_none() { push(&git, job.as_ref(), &range) } else { None },
             target,
             paths: changed_paths(&git, &range.base)?,
             settings: settings_of(&git, &range.target)?,
             // The change can correct them.
             former: settings_of(&git, &range.base).ok().flatten(),
-            is_merged: range.target == head.as_str(),
+            is_merged,
             default_branch: job
                 .as_ref()
                 .and_then(|job| job.default_branch.clone())
@@ -102,7 +102,7 @@ impl Changeset {
 
     /// The pull request, if it is not merged yet.
     pub(super) fn open_pull_request(&self) -> Option<&PullRequestId> {
-        self.pull_request.as_ref().filter(|_| !self.is_merged)
+        if self.is_merged { None } else { self.pull_request.as_ref() }
     }
 
     /// The branch that has the change, or will have it.
@@ -186,7 +186,10 @@ fn target_branch(
         (_, None) => return Ok(None),
     };
     // `--target` also takes `origin/main`, a tag or a hash.
-    let full = |name: &str| commit(git, name).and_then(|_| git.text(&["rev-parse", "--symbolic-full-name", name]));
+    let full = |name: &str| {
+        commit(git, name)?;
+        git.text(&["rev-parse", "--symbolic-full-name", name])
+    };
     let full = full(&format!("refs/remotes/origin/{name}")).or_else(|| full(&name)).unwrap_or_default();
     Ok(full.strip_prefix("refs/remotes/origin/").or_else(|| full.strip_prefix("refs/heads/")).map(str::to_owned))
 }
@@ -306,8 +309,11 @@ fn default_branch(git: &Git<'_>) -> Result<String, CliError> {
 
 /// The hash of a commit that the clone has.
 fn commit(git: &Git<'_>, name: &str) -> Option<String> {
-    let is_option = name.starts_with('-');
-    git.text(&["rev-parse", "--verify", "--quiet", &format!("{name}^{{commit}}")]).filter(|_| !is_option)
+    // git would read it as an option.
+    if name.starts_with('-') {
+        return None;
+    }
+    git.text(&["rev-parse", "--verify", "--quiet", &format!("{name}^{{commit}}")])
 }
 
 /// The parents of a commit, also those that a shallow clone does not have.

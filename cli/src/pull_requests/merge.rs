@@ -117,7 +117,9 @@ fn list(root: &Path) -> Result<Vec<(PathBuf, FileType)>, MergeFailure> {
 }
 
 fn copy_entry(from: &Path, to: &Path, kind: FileType) -> io::Result<()> {
-    if let Some(submodule) = from.parent().filter(|_| from.ends_with(".git")) {
+    if from.ends_with(".git")
+        && let Some(submodule) = from.parent()
+    {
         // Its path can be relative.
         let data = Git::new(submodule).text(&["rev-parse", "--absolute-git-dir"]);
         data.map_or(Ok(()), |data| fs::write(to, format!("gitdir: {data}\n")))

@@ -82,7 +82,9 @@ impl Checkout {
         // The workspaces that a pull request itself assigns have no effect before people have merged it.
         let assigning = change.settings.as_ref().map(|file| file.settings.clone()).unwrap_or_default();
         let mut ignored = Ignored::default();
-        if let Some(own) = settings.as_mut().filter(|_| !change.is_merged) {
+        if !change.is_merged
+            && let Some(own) = &mut settings
+        {
             ignored.withhold_public(&mut own.settings, &assigning);
             public_env::restrict(console, &mut own.settings, &assigning, |name| std::env::var_os(name).is_some());
         }
@@ -120,7 +122,10 @@ impl Checkout {
             false => Vec::new(),
         };
         let compared = in_parallel(&self.workspaces, |workspace| {
-            let id = workspace.id.as_ref().ok().filter(|_| is_in_doubt(workspace))?;
+            if !is_in_doubt(workspace) {
+                return None;
+            }
+            let id = workspace.id.as_ref().ok()?;
             documents.iter().find(|document| document.id == id.as_str() && built_inputs::is_settled(document))?;
             let upload = self.bundle(api, console, workspace, args).ok()?;
             let is_unchanged = built_inputs::is_unchanged(api, workspace, &upload, self.change.branch());
@@ -219,8 +224,10 @@ impl Checkout {
 
 /// Prints caveats beside the JSON output. The text output begins with them anyway.
 fn warn(console: &Console, caveats: &[Caveat]) {
-    for caveat in caveats.iter().filter(|_| console.json) {
-        console.note(&format!("warning: {}", caveat.explain()));
+    if console.json {
+        for caveat in caveats {
+            console.note(&format!("warning: {}", caveat.explain()));
+        }
     }
 }
 
@@ -290,7 +297,10 @@ pub(crate) fn plan(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<
     }
     let notices = checkout.introduce(console);
     let (affected, unaffected) = checkout.partition();
-    let undecided = answer.as_ref().filter(|_| uploads::is_wanted(args)).map_or(&[][..], |answer| &answer.undecided);
+    let undecided = match &answer {
+        Some(answer) if uploads::is_wanted(args) => answer.undecided.as_slice(),
+        _ => &[],
+    };
     let progress = in_parallel(&affected, |workspace| {
         let mut upload = checkout.upload(api, console, workspace, args);
         if has_guessed && let Some(purpose) = upload.as_mut().ok().and_then(|one| one.request.purpose.as_mut()) {
@@ -416,7 +426,10 @@ fn notices(
 ) -> Vec<String> {
     let observed = workspaces.iter().filter(|one| one.is_affected && one.is_beside()).map(RepositoryWorkspace::name);
     let mut notices = Vec::from_iter(observing_notice(&Vec::from_iter(observed)));
-    if let Some(file) = checked_out.filter(|_| !change.is_merged && change.settings.is_none()) {
+    if !change.is_merged
+        && change.settings.is_none()
+        && let Some(file) = checked_out
+    {
         notices.push(format!("The target branch has no `{}` yet, so plans begin after this merge.", file.name));
     }
     for workspace in workspaces {

@@ -59,16 +59,16 @@ pub(super) fn send(
     }
     let unknown = affected.iter().filter(|workspace| workspace.id.is_err());
     let report = PullRequestReport {
-        pull_request: change.pull_request.clone().filter(|_| change.push.is_none()),
+        pull_request: if change.push.is_some() { None } else { change.pull_request.clone() },
         push: change.push.clone(),
         commit: change.commit.clone(),
-        target: change.target.clone().filter(|_| change.push.is_none()),
+        target: if change.push.is_some() { None } else { change.target.clone() },
         workspaces,
         unknown_folders: unknown
             .filter_map(|workspace| Label::shortened(&workspace.folder))
             .take(MOST_LISTED)
             .collect(),
-        base: change.tip.parse().ok().filter(|_| !change.is_merged && !change.is_behind()),
+        base: if change.is_merged || change.is_behind() { None } else { change.tip.parse().ok() },
         caveats: caveats.to_vec(),
         root_modules: root_modules.clone(),
     };

@@ -209,8 +209,12 @@ fn follow(
 /// Reads what the runs would change, and why they have failed.
 fn read<'a>(api: &Api<'_>, planned: Vec<PlannedWorkspace<'a>>) -> Result<Vec<PlannedWorkspace<'a>>, CliError> {
     let details = in_parallel(&planned, |planned| -> Result<_, CliError> {
-        let Some(view) = planned.run.as_ref().ok().filter(|_| !planned.is_deferred()) else { return Ok((None, None)) };
-        Ok((projection::fetch_if_present(api, view)?, engine_error::of(api, view)))
+        match &planned.run {
+            Ok(view) if !planned.is_deferred() => {
+                Ok((projection::fetch_if_present(api, view)?, engine_error::of(api, view)))
+            }
+            _ => Ok((None, None)),
+        }
     });
     let joined = planned.into_iter().zip(details);
     joined
@@ -406,7 +410,9 @@ impl Results<'_> {
 
     /// The comment for the pull request.
     fn comment(&self, changes: &[Option<RedactedPlanView<'_>>]) -> Option<String> {
-        self.change.pull_request.as_ref().filter(|_| !self.is_published)?;
+        if self.change.pull_request.is_none() || self.is_published {
+            return None;
+        }
         let errors: Vec<Option<String>> =
             self.planned.iter().map(|planned| planned.run.as_ref().err().map(ToString::to_string)).collect();
         let checklists = Vec::from_iter(self.planned.iter().map(|planned| match &planned.run {
@@ -424,7 +430,7 @@ impl Results<'_> {
                 Ok(view) => SectionContent::Run { view, change: change.as_ref() },
                 Err(_) => SectionContent::Failed(error.as_deref().unwrap_or_default()),
             };
-            let remark = Outcome::Deferred(&planned.earlier).remark().filter(|_| planned.is_deferred());
+            let remark = if planned.is_deferred() { Outcome::Deferred(&planned.earlier).remark() } else { None };
             Section {
                 folder: &planned.workspace.folder,
                 remark,

@@ -40,7 +40,7 @@ pub(super) fn describe(
     let deleted = existing.chain(workspaces.iter().filter(|one| one.id.is_err())).filter(|one| one.is_deleted);
     let removed = Vec::from_iter(deleted.map(|one| removed_root(one, workspaces)).take(MOST_LISTED));
 
-    let before_merge = change.base.parse().ok().filter(|_| change.is_merged && !removed.is_empty());
+    let before_merge = if change.is_merged && !removed.is_empty() { change.base.parse().ok() } else { None };
     Ok(RootModules { added, removed, before_merge })
 }
 

@@ -51,7 +51,7 @@ pub(super) fn find(
     for folder in folders {
         let rule = settings.rule(&folder).map_err(|error| CliError::Usage(error.to_string()))?;
         // A merge can take the entry away with the directory, and leave the workspace with its resources.
-        let former = change.former.as_ref().filter(|_| change.is_merged && deleted.contains(&folder));
+        let former = if change.is_merged && deleted.contains(&folder) { change.former.as_ref() } else { None };
         let rule = rule.or_else(|| former?.settings.rule(&folder).ok()?);
         let assignments = rule.into_iter().flat_map(|rule| rule.assignments);
         assigned.extend(assignments.map(|assignment| (folder.clone(), assignment)));

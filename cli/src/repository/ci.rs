@@ -158,24 +158,22 @@ fn github(text: &dyn Fn(&str) -> Option<String>) -> Option<Job> {
         .is_some_and(|request| request.stack.as_ref().is_some_and(|stack| request.base.as_ref() != Some(&stack.base)));
     let is_draft = event.pull_request.as_ref().is_some_and(|request| request.draft == Some(true));
     // Other events with a pull request, such as `pull_request_target`, check out the target branch.
-    match event.pull_request.filter(|_| reference.starts_with("refs/pull/")) {
-        Some(request) => {
-            purpose.message = Message::shortened(&request.title);
-            purpose.commit = Some(request.head.sha);
-            purpose.branch = Label::shortened(&request.head.branch);
-            purpose.author = request.user.and_then(|user| Label::shortened(&user.login));
-            purpose.pull_request = format!("{repository}/pull/{}", request.number).parse().ok();
-            comparison = Comparison::Target(request.base.map(|base| base.branch).unwrap_or_default());
-        }
-        None => {
-            let (message, author) =
-                event.head_commit.map_or((None, None), |commit| (Some(commit.message), commit.author));
-            let message = CommitMessage::read(&message.unwrap_or_default(), purpose.repository.as_ref());
-            (purpose.message, purpose.pull_request) = (message.title, message.pull_request);
-            purpose.commit = Some(checkout.clone());
-            purpose.branch = reference.strip_prefix("refs/heads/").and_then(Label::shortened);
-            purpose.author = author.and_then(|author| Label::shortened(&author.name));
-        }
+    if reference.starts_with("refs/pull/")
+        && let Some(request) = event.pull_request
+    {
+        purpose.message = Message::shortened(&request.title);
+        purpose.commit = Some(request.head.sha);
+        purpose.branch = Label::shortened(&request.head.branch);
+        purpose.author = request.user.and_then(|user| Label::shortened(&user.login));
+        purpose.pull_request = format!("{repository}/pull/{}", request.number).parse().ok();
+        comparison = Comparison::Target(request.base.map(|base| base.branch).unwrap_or_default());
+    } else {
+        let (message, author) = event.head_commit.map_or((None, None), |commit| (Some(commit.message), commit.author));
+        let message = CommitMessage::read(&message.unwrap_or_default(), purpose.repository.as_ref());
+        (purpose.message, purpose.pull_request) = (message.title, message.pull_request);
+        purpose.commit = Some(checkout.clone());
+        purpose.branch = reference.strip_prefix("refs/heads/").and_then(Label::shortened);
+        purpose.author = author.and_then(|author| Label::shortened(&author.name));
     }
     let folder = text("GITHUB_WORKSPACE")?.into();
     let default_branch = event.repository.and_then(|repository| repository.default_branch);

@@ -41,6 +41,6 @@ fn done(api: &Api<'_>, view: &RunView, progress: &ApplyProgress) -> Option<Strin
     }
     let projection = projection::fetch_if_present(api, view).ok()??;
     let planned = projection.view().ok()?;
-    let unfinished = progress.unfinished(&planned).filter(|_| view.run.may_have_left_work_running());
+    let unfinished = if view.run.may_have_left_work_running() { progress.unfinished(&planned) } else { None };
     Some(progress.text(&planned) + &unfinished.unwrap_or_default())
 }

@@ -113,7 +113,9 @@ pub(crate) fn follow(
 /// # Errors
 /// The API refuses or does not respond.
 pub(crate) fn after_upgrades(api: &Api<'_>, console: &Console, mut view: RunView) -> Result<RunView, CliError> {
-    while let Some(fresh) = view.run.fresh_run().filter(|_| view.run.outdated() == Some(Outdated::Upgraded)) {
+    while let Some(fresh) = view.run.fresh_run()
+        && view.run.outdated() == Some(Outdated::Upgraded)
+    {
         console.note(&format!("{fresh} plans the change again, because {}", Outdated::Upgraded.clause()));
         view = api.run(fresh)?;
     }
@@ -218,11 +220,13 @@ pub(crate) fn print_outcome(api: &Api<'_>, console: &Console, view: &RunView) ->
             if let Some(line) = ended(run, console.paint) {
                 console.out(&format!("{line}\n"))?;
             }
-            if let Some(warnings) = run.engine_warnings.as_ref().filter(|_| run.status == Status::NoChanges) {
-                console.note(&format!("warnings: {}", inert(&warnings.to_string())));
-            }
-            if let Some(notice) = run.engine_notice().filter(|_| run.status == Status::NoChanges) {
-                console.out(&format!("{notice}\n"))?;
+            if run.status == Status::NoChanges {
+                if let Some(warnings) = &run.engine_warnings {
+                    console.note(&format!("warnings: {}", inert(&warnings.to_string())));
+                }
+                if let Some(notice) = run.engine_notice() {
+                    console.out(&format!("{notice}\n"))?;
+                }
             }
             if run.status == Status::NoChanges && run.is_proposed_as_rollback() {
                 console.note("nothing was rolled back; to return to another configuration, pass its run to `plangate rollback --to`");

@@ -30,7 +30,10 @@ impl LogTail {
         if phase != self.phase {
             *self = Self { phase, is_refused: self.is_refused, ..Self::default() };
         }
-        let Some(phase) = phase.filter(|_| !self.is_refused) else { return };
+        if self.is_refused {
+            return;
+        }
+        let Some(phase) = phase else { return };
         for _ in 0..PAGES {
             let query: Vec<(&str, &str)> = self.cursor.iter().map(|cursor| ("cursor", cursor.as_str())).collect();
             let page: LogAnswer = match api.get(&["v1", "runs", run.as_str(), "log", phase], &query) {

@@ -86,7 +86,7 @@ impl RunTable<'_> {
     /// The status, with the time until which a queued run waits for the hours of applies, or whether an apply was confirmed.
     fn status(&self, view: &RunView) -> String {
         let status = view.run.status;
-        let hours = view.apply_hours.as_ref().filter(|_| status == Status::Queued);
+        let hours = if status == Status::Queued { view.apply_hours.as_ref() } else { None };
         let words = match (hours.and_then(|hours| hours.plans_from), confirmation::in_list(view)) {
             (Some(from), _) => format!("{status} until {}", short_moment(from, self.now)),
             (None, Some((_, result))) => format!("{status}, {result}"),

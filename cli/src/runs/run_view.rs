@@ -45,7 +45,9 @@ pub(crate) fn summary(
     if !matches!(run.status, Status::AwaitingApproval | Status::Approved) {
         add_waiting(&mut sheet, view, now);
     }
-    if let Some(applied) = run.derived_from.as_ref().filter(|_| run.looks_for_drift()) {
+    if run.looks_for_drift()
+        && let Some(applied) = &run.derived_from
+    {
         sheet.row("checks", &format!("the apply of {applied}"));
     }
     sheet.row("workspace", &summary.workspace);
@@ -67,8 +69,9 @@ pub(crate) fn summary(
     if let Some(cancel) = run.cancel.as_ref().or(run.interruption()).filter(|cancel| cancel.by.person().is_some()) {
         cancel.reason.iter().for_each(|reason| sheet.row("reason", &inert(reason)));
     }
-    if let Some(plan) =
-        run.plan.as_ref().filter(|_| !run.status.is_terminal() && run.status != Status::AwaitingApproval)
+    if let Some(plan) = &run.plan
+        && !run.status.is_terminal()
+        && run.status != Status::AwaitingApproval
     {
         sheet.row("expires", &time(plan.expires_at, now));
     }
@@ -179,7 +182,9 @@ fn add_status(sheet: &mut Sheet, view: &RunView, now: Timestamp) {
         let text = sheet.tone(tone, &text);
         sheet.row("confirmation", &text);
     }
-    if let Some(position) = run.queued_as.filter(|_| view.queue.is_none()) {
+    if view.queue.is_none()
+        && let Some(position) = run.queued_as
+    {
         sheet.row("queue number", &position.to_string());
     }
     for freeze in &view.frozen {

@@ -53,7 +53,10 @@ pub(crate) fn missing_task(view: &RunView) -> Option<String> {
     if let Some(why) = &view.run.waits_for_capacity {
         return Some(format!("waiting for Fargate capacity: {}", inert(why)));
     }
-    let wait = view.run.state_lock_wait().filter(|_| view.run.status == Status::Approved)?;
+    if view.run.status != Status::Approved {
+        return None;
+    }
+    let wait = view.run.state_lock_wait()?;
     Some(format!("waiting until {} for the state lock: {}", moment(wait.until), inert(&wait.lock.holder())))
 }
 

@@ -13,7 +13,7 @@ use crate::settings::document_diff::document_diff;
 
 /// The kind and the id of a document. A workspace has its name first: `workspace payments (ws-0123456789abcdef)`.
 pub(crate) fn name(kind: DocumentKind, id: &str, spec: Option<&Value>) -> String {
-    let name = spec.filter(|_| kind == DocumentKind::Workspace).and_then(|spec| spec.get("name")?.as_str());
+    let name = if kind == DocumentKind::Workspace { spec.and_then(|spec| spec.get("name")?.as_str()) } else { None };
     let (kind, id) = (kind.as_str(), inert(id));
     name.map_or_else(|| format!("{kind} {id}"), |name| format!("{kind} {} ({id})", inert(name)))
 }

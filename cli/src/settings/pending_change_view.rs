@@ -27,9 +27,9 @@ pub(crate) fn overview(changes: &[ChangeView], now: Timestamp, paint: Paint) -> 
         ]
     };
     let rows: Vec<Vec<String>> = changes.iter().map(row).collect();
-    let tone = |row: usize, column: usize, text: &str| match changes.get(row).filter(|_| column == 1) {
-        Some(change) => paint.tone(status(change.status).1, text),
-        None => text.to_owned(),
+    let tone = |row: usize, column: usize, text: &str| match changes.get(row) {
+        Some(change) if column == 1 => paint.tone(status(change.status).1, text),
+        _ => text.to_owned(),
     };
     let headings = ["CHANGE", "STATUS", "BY", "ASKED", "DOCUMENTS", "EFFECT"];
     table(&headings, &rows, tone, |heading| paint.tone(Tone::Dim, heading))

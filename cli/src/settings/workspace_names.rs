@@ -38,7 +38,7 @@ impl WorkspaceNames {
 
 /// The entries of `workspaces`, if the document is a grant.
 pub(crate) fn granted(document: &Document) -> impl Iterator<Item = &str> {
-    let entries = document.spec.get("workspaces").filter(|_| document.kind == DocumentKind::Grant);
+    let entries = if document.kind == DocumentKind::Grant { document.spec.get("workspaces") } else { None };
     entries.and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_str)
 }
 

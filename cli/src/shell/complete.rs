@@ -115,10 +115,14 @@ where
     std::thread::spawn(move || {
         let address = std::env::var("PLANGATE_API").ok().and_then(|address| BaseAddress::parse(&address).ok());
         let console = Console::silent();
-        let found = address.filter(|_| !credentials::may_ask()).and_then(|base| {
-            let api = Api::new(base, &console).ok()?;
+        let found = if let Some(base) = address
+            && !credentials::may_ask()
+            && let Ok(api) = Api::new(base, &console)
+        {
             names(&api)
-        });
+        } else {
+            None
+        };
         // The receiver may have given up.
         let _ = sender.send(found.unwrap_or_default());
     });

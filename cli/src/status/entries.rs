@@ -131,7 +131,10 @@ impl<'a> Reader<'a> {
     /// The step by which the caller can free the lock for a queued urgent run. `open` are the runs in progress.
     pub(super) fn can_make_way(&self, run: &Run, open: &[&Run]) -> Option<NextStep> {
         let is_urgent = run.status == Status::Queued && run.urgent().is_some() && !run.cancels_waiting();
-        let document = self.workspaces.get(run.workspace.as_str()).filter(|_| is_urgent)?;
+        if !is_urgent {
+            return None;
+        }
+        let document = self.workspaces.get(run.workspace.as_str())?;
         let holder = document.status.as_ref()?.run.as_ref()?;
         let holder = open.iter().find(|one| one.id == *holder && one.urgent().is_none())?;
         let step = AdvisedWorkspace::of(document)?.make_way(holder)?;
@@ -173,10 +176,18 @@ impl<'a> Reader<'a> {
             (!view.missing_approvals.is_empty())
                 .then(|| format!("needs {}", run.missing_in_words(&view.missing_approvals))),
         );
-        parts.extend((run.status == Status::AwaitingApproval && self.is_frozen(run)).then(|| "frozen".to_owned()));
-        let plan = run.plan.as_ref().filter(|_| run.status == Status::AwaitingApproval);
-        parts.extend(plan.map(|plan| format!("expires in {}", age(self.now.seconds_until(plan.expires_at)))));
-        let why = run.title().filter(|_| !run.looks_for_drift()).map(|title| format!(": {title}")).unwrap_or_default();
+        if run.status == Status::AwaitingApproval {
+            if self.is_frozen(run) {
+                parts.push("frozen".to_owned());
+            }
+            if let Some(plan) = &run.plan {
+                parts.push(format!("expires in {}", age(self.now.seconds_until(plan.expires_at))));
+            }
+        }
+        let why = match run.title() {
+            Some(title) if !run.looks_for_drift() => format!(": {title}"),
+            _ => String::new(),
+        };
         let name = self.workspaces.get(run.workspace.as_str()).map_or(run.workspace_name(), |one| one.name());
         let text = format!("{}{}{why}", if run.urgent().is_some() { "URGENT, " } else { "" }, parts.join(", "));
         let entry = Entry::new(name, run.status.as_str(), Some(run.id.clone()), text, vec![command]);
@@ -233,8 +244,10 @@ impl<'a> Reader<'a> {
             None => incident.commands().iter().map(NextStep::line).collect(),
         };
         // `show` and `dismiss` need the run. The description of a stopped change has it already.
-        let run = first.run.as_ref().filter(|_| incident.first.problem.kind != ProblemKind::Stop);
-        let run = run.map(|run| format!(" ({run})")).unwrap_or_default();
+        let run = match &first.run {
+            Some(run) if incident.first.problem.kind != ProblemKind::Stop => format!(" ({run})"),
+            _ => String::new(),
+        };
         let hold = if incident.needs_attention() { format!("{}: ", incident.hold().in_words()) } else { String::new() };
         let text = format!("{hold}{}{run}", first.text);
         Entry { text, details: incident.details(), next, ..first }

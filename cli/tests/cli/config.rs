@@ -96,7 +96,7 @@ fn apply(gate: &mut Documents, request: &ConfigurationRequest) -> ConfigurationA
             _ => DocumentAction::Update,
         };
         let mut result = result(name.0, &name.1, action);
-        result.before = before.filter(|_| request.validate_only);
+        result.before = if request.validate_only { before } else { None };
         if name.0 == DocumentKind::Grant {
             let text = "`ana` can approve runs of `payments`".to_owned();
             result.effects =

@@ -30,11 +30,10 @@ fn store(names: &[&str], throttled: usize) -> Server {
                 json!({ "GroupId": "0", "DisplayName": "Sales" }),
                 json!({ "GroupId": "1", "DisplayName": "Platform Team" }),
             ],
-            _ => users
-                .iter()
-                .filter(|_| request.json()["GroupId"] == "1")
-                .map(|user| json!({ "MemberId": { "UserId": user["UserId"] } }))
-                .collect(),
+            _ if request.json()["GroupId"] == "1" => {
+                users.iter().map(|user| json!({ "MemberId": { "UserId": user["UserId"] } })).collect()
+            }
+            _ => Vec::new(),
         };
         let at = request.json()["NextToken"].as_str().map_or(0, |token| token.parse().unwrap());
         ok(

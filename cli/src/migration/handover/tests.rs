@@ -372,7 +372,9 @@ impl World {
             }
             Step::PlangateApplies => self.plangate_applies(true),
             Step::OldToolApplies => self.write(|now| {
-                if let Some(old) = now.old.as_mut().filter(|_| now.existing <= now.max_changes) {
+                if now.existing <= now.max_changes
+                    && let Some(old) = &mut now.old
+                {
                     *old = old.after_apply("1.9.0", [now.existing]);
                     now.existing += 1;
                 }

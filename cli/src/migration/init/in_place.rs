@@ -49,7 +49,10 @@ impl Survey {
         self.note_unread(inputs, keeps_states);
 
         let assigned = self.assigned.iter_mut().filter(|one| Self::reads_backend(inputs, one, keeps_states));
-        let mut chosen = Vec::from_iter(assigned.chain(self.new.iter_mut().filter(|_| keeps_states)));
+        let mut chosen: Vec<_> = assigned.collect();
+        if keeps_states {
+            chosen.extend(&mut self.new);
+        }
         chosen.retain(|one| one.has_s3_backend() || !inputs.lacks(one));
         let mut failed = BTreeSet::from_iter(self.left_out.keys().cloned());
         chosen.retain(|one| !failed.contains(&one.folder));

@@ -58,9 +58,11 @@ impl Survey {
             }
             None => is_beside && inputs.deployment.engine(one.name()).is_none(),
         };
-        let new = self.new.iter_mut().filter(|_| is_beside || keeps_states);
-        let units = self.assigned.iter_mut().filter(|one| is_wanted(one)).chain(new);
-        let units = Vec::from_iter(units.filter(|one| is_unknown(one)));
+        let mut units: Vec<_> = self.assigned.iter_mut().filter(|one| is_wanted(one)).collect();
+        if is_beside || keeps_states {
+            units.extend(&mut self.new);
+        }
+        units.retain(|one| is_unknown(one));
 
         let rendered = in_parallel(&units, |unit| {
             let setup = Setup::of_engine_workspace(unit.engine_workspace()).with_terragrunt(local_terragrunt());
@@ -233,6 +235,9 @@ impl Survey {
 
 /// The workspace other than `own` that has `location`.
 fn owner<'r>(recorded: &'r Recorded, location: &str, own: &str) -> Option<&'r str> {
+    if !is_unique_location(location) {
+        return None;
+    }
     let found = recorded.iter().find(|(name, other)| *name != own && other.url() == location);
-    found.map(|(name, _)| name.as_str()).filter(|_| is_unique_location(location))
+    found.map(|(name, _)| name.as_str())
 }

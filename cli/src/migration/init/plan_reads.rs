@@ -61,8 +61,8 @@ pub(super) fn fill(
             kept.iter().cloned().chain(new).collect::<Vec<String>>()
         };
         let (mut setting, of_state) = (with(&reads.configured), with(&[]));
-        let mut notes = open_blocks(workspace, &stored, &setting, partition);
-        notes.retain(|_| present.is_empty());
+        let mut notes =
+            if present.is_empty() { open_blocks(workspace, &stored, &setting, partition) } else { Vec::new() };
 
         if setting != of_state && has_unmerged_changes(top, inputs.deployment.branch(name)) {
             let left_out = listed(added(&of_state, &setting));

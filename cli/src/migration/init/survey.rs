@@ -232,12 +232,12 @@ impl Survey {
                 without_engine.insert(workspace.folder.clone(), engines.explain_none(needs, &pin)?);
                 continue;
             };
-            let reason = match (known, pin.file.as_ref().filter(|_| pin.name != Some(engine.name))) {
+            let reason = match (known, &pin.file) {
                 (None, _) => engines.explain(&engine, &workspace.root, &pin),
-                (Some(_), None) => "already in the settings file".to_owned(),
-                (Some(_), Some(file)) => {
+                (Some(_), Some(file)) if pin.name != Some(engine.name) => {
                     format!("already in the settings file, although `{file}` names the other engine")
                 }
+                (Some(_), _) => "already in the settings file".to_owned(),
             };
             self.engine_choices.insert(workspace.name().to_owned(), (engine.clone(), reason));
             if project.pin.version.as_ref().is_some_and(|version| *version != engine.version) {
@@ -329,7 +329,7 @@ fn is_mistaken_for_new(inputs: &Inputs<'_>, present: &LocalWorkspace, found: &Lo
 fn takes_lock_file(inputs: &Inputs<'_>, workspace: &LocalWorkspace) -> bool {
     let (name, args) = (workspace.name(), inputs.args);
     let is_covered = inputs.selection.covers(&workspace.folder);
-    let present = inputs.deployment.backend(name).filter(|_| !(args.seal_state && is_covered));
+    let present = if args.seal_state && is_covered { None } else { inputs.deployment.backend(name) };
     match workspace.kept.as_ref().or(present) {
         Some(backend) => backend.takes_lock_file(),
         None if inputs.lacks(workspace) => !args.beside,

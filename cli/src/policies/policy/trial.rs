@@ -118,7 +118,7 @@ pub(super) fn try_policy(api: &Api<'_>, console: &Console, args: &TryPolicy) -> 
 /// this id.
 fn runs(api: &Api<'_>, args: &TryPolicy, id: Option<&str>) -> Result<Vec<RunView>, CliError> {
     let workspace = args.workspace.as_deref().map(|name| workspace_id(api, name)).transpose()?;
-    let policy = id.filter(|_| workspace.is_none());
+    let policy = if workspace.is_some() { None } else { id };
     let wanted = args.runs as usize;
     let mut filter = RunFilter { workspace, ..RunFilter::default() };
     let (mut found, mut read) = (Vec::new(), 0);

@@ -99,7 +99,10 @@ impl Report {
     /// Records that the last plan is eligible.
     pub(super) fn pass(&mut self, workspace: &str) {
         self.passes = true;
-        let Some(last) = self.runs.last().filter(|_| self.suggest) else { return };
+        if !self.suggest {
+            return;
+        }
+        let Some(last) = self.runs.last() else { return };
         let findings: Vec<Vec<String>> = self.changes.iter().map(|change| explained(&change.findings)).collect();
         let variables: Vec<String> = self.changes.iter().map(ToggleChange::variables).collect();
         let changes = self.changes.iter().zip(&findings).zip(&variables);

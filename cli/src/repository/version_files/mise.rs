@@ -34,7 +34,7 @@ pub(super) fn configuration_files(directory: &Path) -> Vec<String> {
 /// The lock file that belongs to a configuration file.
 pub(super) fn lock_file(configuration: &str) -> String {
     let directory = Path::new(configuration).parent().unwrap_or(Path::new(""));
-    let directory = directory.parent().filter(|_| directory.ends_with("conf.d")).unwrap_or(directory);
+    let directory = if directory.ends_with("conf.d") { directory.parent().unwrap_or(directory) } else { directory };
     directory.join("mise.lock").to_string_lossy().into_owned()
 }
 

@@ -66,8 +66,10 @@ pub(crate) fn show(api: &Api<'_>, console: &Console, args: &Show) -> Result<Exit
         }
     };
     if console.json {
-        let is_whole = run.whole_projection.is_some();
-        let whole = projection.as_ref().filter(|_| is_whole).map(VerifiedRedactedPlan::to_answer).transpose()?;
+        let whole = match &projection {
+            Some(projection) if run.whole_projection.is_some() => Some(projection.to_answer()?),
+            _ => None,
+        };
         let projection = projection.as_ref().map(VerifiedRedactedPlan::to_answer).transpose()?;
         console.out_json(&ShowOutput { run, projection, whole_projection: whole, annotations })?;
         return Ok(Exit::Success);

@@ -159,14 +159,16 @@ impl TerragruntUnit {
         let mut command = build_command(terragrunt, self, &mirror)?;
         command.args(["render", "--json", "--non-interactive", "--no-color", "--tf-path", "false"]);
         let output = binary::run(&mut command)?;
+        if !output.status.success() {
+            return Err(binary::render_error(self, &output, "render"));
+        }
 
         let copy = mirror.to_mirror_path(&self.root).display().to_string();
         let original = self.root.display().to_string();
         let printed = String::from_utf8_lossy(&output.stdout).replace(&copy, &original);
         // The output of `run_cmd` precedes the JSON line.
         let rendered = printed.lines().last().and_then(|line| serde_json::from_str::<RenderedConfig>(line).ok());
-        let Some(RenderedConfig { remote_state, generate, iam_role }) = rendered.filter(|_| output.status.success())
-        else {
+        let Some(RenderedConfig { remote_state, generate, iam_role }) = rendered else {
             return Err(binary::render_error(self, &output, "render"));
         };
 

@@ -57,10 +57,13 @@ impl TerragruntCli<'_> {
         }
 
         let output = run(&mut command)?;
+        if !output.status.success() {
+            return Err(render_error(unit, &output, "plan"));
+        }
         let call = fs::read(scratch.join(CALL_FILE))
             .ok()
             .and_then(|bytes| serde_json::from_slice::<PlanInvocation>(&bytes).ok());
-        call.filter(|_| output.status.success()).ok_or_else(|| render_error(unit, &output, "plan"))
+        call.ok_or_else(|| render_error(unit, &output, "plan"))
     }
 }
 

@@ -34,7 +34,10 @@ pub(crate) struct PlanInvocation {
 /// Acts as the engine if Terragrunt has started this process as one. Call it first in `main`.
 pub fn run_as_fake_engine() -> Option<ExitCode> {
     let binary = PathBuf::from(env::args_os().next()?);
-    let scratch = binary.parent().filter(|_| binary.ends_with(FAKE_ENGINE_NAME))?;
+    if !binary.ends_with(FAKE_ENGINE_NAME) {
+        return None;
+    }
+    let scratch = binary.parent()?;
     Some(if respond(scratch).is_ok() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 

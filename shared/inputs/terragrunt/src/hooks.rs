@@ -68,7 +68,9 @@ impl TerragruntUnit {
         let public = &self.source.settings().terragrunt.public_hooks;
         let check = |hook: Hook| {
             let name = &hook.name;
-            if let Some(command) = hook.missed_command().filter(|_| !self.is_side_by_side) {
+            if !self.is_side_by_side
+                && let Some(command) = hook.missed_command()
+            {
                 let message = format!(
                     "the hook `{name}` would not run for `{command}`, because the runner does not start Terragrunt. Side-by-side \
                      runs skip it. For any other run, remove `{command}` from the hook's `commands`, and do the hook's work in the pipeline"

@@ -77,7 +77,7 @@ impl TerragruntUnit {
         // With `get_aws_account_id()`, the role is in the workspace's account, and the bundle must not depend on who knows that.
         let is_shown = |origin: &ValueOrigin| *origin != ValueOrigin::Account && is_public(origin, public);
         let role_origins = self.configuration.get("iam_role").all_origins();
-        let role_account = self.role_account().filter(|_| role_origins.iter().all(is_shown));
+        let role_account = if role_origins.iter().all(is_shown) { self.role_account() } else { None };
 
         let rendered = Rendered { _scratch: scratch, notes, role_account, originals: staging.originals, read, remarks };
         Ok(self.source.clone().with_rendering(staging.root, staging.directory, rendered))

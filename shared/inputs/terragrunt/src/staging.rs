@@ -121,10 +121,15 @@ impl<'u> StagingArea<'u> {
                 let in_source =
                     copied.as_ref().zip(file.strip_prefix(&cache).ok()).map(|(copied, inside)| copied.join(inside));
                 let original = [in_unit, in_source].into_iter().flatten().find(|original| original.is_file());
-                let stays = !is_internal_file(&name)
-                    && original
-                        .filter(|_| !generated.contains(&file))
-                        .map_or(Ok(true), |original| self.admit(&file, &original))?;
+                let stays = if is_internal_file(&name) {
+                    false
+                } else if let Some(original) = original
+                    && !generated.contains(&file)
+                {
+                    self.admit(&file, &original)?
+                } else {
+                    true
+                };
                 if !stays {
                     fs::remove_file(&file).map_err(BundleError::io("remove", &file))?;
                 }
@@ -166,7 +171,10 @@ impl<'u> StagingArea<'u> {
 
     /// Explains why a file of the checkout can be a secret, unless the repository declares it public.
     pub(crate) fn secret_reason(&self, real: &Path) -> Option<String> {
-        let path = self.unit.to_repository_path(real).filter(|_| self.unit.source.is_private(real))?;
+        let path = self.unit.to_repository_path(real)?;
+        if !self.unit.source.is_private(real) {
+            return None;
+        }
         secret_reason(&[ValueOrigin::File(path)].into(), None, self.unit.source.settings())
     }
 

@@ -107,16 +107,12 @@ impl TerragruntUnit {
 
         let config = block.get("config");
         for (name, value) in config.fields() {
-            match value
-                .to_json()
-                .filter(|_| value.all_origins().is_empty() || LOCATION_SETTINGS.contains(&name.as_str()))
+            if let Some(json) = value.to_json()
+                && (value.all_origins().is_empty() || LOCATION_SETTINGS.contains(&name.as_str()))
             {
-                Some(value) => {
-                    state.config.insert(name, value);
-                }
-                None => {
-                    state.unknown.insert(name);
-                }
+                state.config.insert(name, json);
+            } else {
+                state.unknown.insert(name);
             }
         }
 

@@ -41,7 +41,7 @@ impl TerragruntUnit {
     /// Returns the directory that Terragrunt copies with a local module, unless that is the unit's own.
     pub(crate) fn copied_directory(&self) -> Option<String> {
         let ModuleSource::Local(copied, _) = self.module_source() else { return None };
-        self.to_repository_path(&copied).filter(|_| !self.is_own_module())
+        if self.is_own_module() { None } else { self.to_repository_path(&copied) }
     }
 
     /// Whether the unit's directory is its module, as it is without `terraform.source`.

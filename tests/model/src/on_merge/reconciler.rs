@@ -116,11 +116,14 @@ impl Change<'_> {
         let has_new_target = record.target != forge.target && !has_new_head;
         let is_just_merged = self.is_merged() && !record.is_merged;
         let is_closed = forge.stage == Stage::Closed;
-        let reported = forge.report.filter(|_| !self.is_merged() && !self.has_mismatch()).map(|report| report.run);
+        let reported =
+            if self.is_merged() || self.has_mismatch() { None } else { forge.report.map(|report| report.run) };
 
         let is_replaced =
             is_closed || has_new_head || has_new_target || is_just_merged && self.made(MergeMistake::MergeIsANewCommit);
-        for run in record.newest.filter(|_| is_replaced).into_iter().chain(reported.filter(|_| is_closed)) {
+        let replaced = if is_replaced { record.newest } else { None };
+        let closed = if is_closed { reported } else { None };
+        for run in replaced.into_iter().chain(closed) {
             self.set_aside(run.into());
             self.cancel_if_open(run.into(), By::Gate);
         }
@@ -128,7 +131,7 @@ impl Change<'_> {
         // `determine_newest`.
         let is_new = (has_new_head || has_new_target || is_just_merged) && !is_closed;
         if self.apply_of(record).is_none() {
-            record.newest = record.newest.filter(|_| !is_new && !self.has_mismatch()).max(reported);
+            record.newest = if is_new || self.has_mismatch() { reported } else { record.newest.max(reported) };
             record.newest = record.newest.map(|run| self.kept(run));
         }
         if has_new_head {
@@ -160,11 +163,13 @@ impl Change<'_> {
     fn end_unwanted(&mut self, record: &mut Record) -> Phase {
         // `hold_withdrawals`.
         let before = record.held_cancels;
-        for run in self.listed().filter(|_| !self.made(MergeMistake::RejectionEndsOnlyItsRun)) {
-            record.held_cancels |= u8::from(self.runs[run].is_withdrawn_before_merge()) << self.runs[run].commit;
+        if !self.made(MergeMistake::RejectionEndsOnlyItsRun) {
+            for run in self.listed() {
+                record.held_cancels |= u8::from(self.runs[run].is_withdrawn_before_merge()) << self.runs[run].commit;
+            }
         }
         let is_new = self.is_canceled(record) && before & 1 << self.forge.head == 0;
-        if let Some(apply) = self.apply_of(record).filter(|_| is_new) {
+        if is_new && let Some(apply) = self.apply_of(record) {
             self.cancel_if_open(self.follow(place(apply)).into(), By::Person);
         }
         if record.held_cancels != before && !self.made(MergeMistake::HeldCancelIsNotKept) {
@@ -266,7 +271,7 @@ impl Change<'_> {
         } else {
             record.held_cancels |= 1 << self.forge.head;
             // After a late read, the merge may have proposed an apply already.
-            let apply = self.apply_of(record).filter(|_| !self.made(MergeMistake::CancelTrustsTheStage));
+            let apply = if self.made(MergeMistake::CancelTrustsTheStage) { None } else { self.apply_of(record) };
             let collecting = record.newest.map(usize::from).filter(|run| self.runs[*run].collects_approvals());
             if let Some(run) = apply.or(collecting) {
                 self.cancel_if_open(run, By::Person);
@@ -297,8 +302,11 @@ impl Change<'_> {
 
     /// `verify`.
     fn verify(&mut self, pass: &Pass) -> Phase {
+        if self.workspace.is_frozen {
+            return Phase::Accept;
+        }
         let is_due = |run: &usize| self.runs[*run].awaits_claim() && !self.runs[*run].is_verified;
-        let Some(run) = self.apply_of(&pass.record).filter(is_due).filter(|_| !self.workspace.is_frozen) else {
+        let Some(run) = self.apply_of(&pass.record).filter(is_due) else {
             return Phase::Accept;
         };
         if self.needs_check(run) {

@@ -78,7 +78,9 @@ impl Change<'_> {
     pub(super) fn grant_to_next(&mut self) {
         self.workspace.lock = Lock::Free;
         let next = self.runs().iter().position(|run| run.status == Status::Queued);
-        if let Some(next) = next.filter(|_| !self.workspace.is_frozen) {
+        if !self.workspace.is_frozen
+            && let Some(next) = next
+        {
             self.grant(next);
         }
     }
@@ -96,12 +98,12 @@ impl Change<'_> {
         }
         self.step(run, status);
         let Run { kind, commit, plan, findings, cancel, is_listed, truth, .. } = self.runs[run];
-        let is_shown = kind == Kind::AwaitsMerge;
+        let (plan, findings) = if kind == Kind::AwaitsMerge { (plan, findings) } else { (None, None) };
         self.runs[run] = Run {
             status,
             at: At::Ended,
-            plan: plan.filter(|_| is_shown).map(|plan| Plan { cloud: plan.cloud, ..Plan::default() }),
-            findings: findings.filter(|_| is_shown),
+            plan: plan.map(|plan| Plan { cloud: plan.cloud, ..Plan::default() }),
+            findings,
             cancel,
             is_listed,
             truth: RunTruth { is_withdrawn: truth.is_withdrawn, ..RunTruth::default() },

@@ -69,8 +69,10 @@ impl Configuration {
         if self.made(Mistake::PeopleWithoutRightsAreHarmless) && !self.has_rights(documents, &after.person) {
             effects.clear();
         }
-        let lost = before.map(|before| lost_roles(before, Some(after))).unwrap_or_default();
-        for lost in lost.into_iter().filter(|_| !self.made(Mistake::LostRolesAreNobodys)) {
+        if self.made(Mistake::LostRolesAreNobodys) {
+            return effects;
+        }
+        for lost in before.map(|before| lost_roles(before, Some(after))).unwrap_or_default() {
             let heir = self.library.contents(documents).find_map(|content| match content {
                 Content::Principal(heir)
                     if heir.iam.iter().any(|iam| iam.role == lost.role && iam.session.is_none()) =>

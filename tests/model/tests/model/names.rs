@@ -56,8 +56,8 @@ fn the_plan_of_a_merge_follows_the_errors_that_the_state_machine_catches() {
             // A time-out is an early wake-up, and the task that is started ahead has a model of its own.
             let errors = errors.filter(|error| !["States.ALL", "States.Timeout", "TakenAhead"].contains(error));
             let next = catch["Next"].as_str().unwrap();
-            let after_pause =
-                machine["States"][next]["Next"].as_str().filter(|_| machine["States"][next]["Type"] == "Wait");
+            let state = &machine["States"][next];
+            let after_pause = if state["Type"] == "Wait" { state["Next"].as_str() } else { None };
             caught.extend(errors.map(|error| format!("{at:?} {error} {}", after_pause.unwrap_or(next))));
         }
     }

@@ -66,7 +66,7 @@ fn write(
     let mut done = None;
     while !report.is_over() {
         interruptible.update(report.next_step());
-        let seen = report.digest().filter(|_| confirms);
+        let seen = if confirms { report.digest() } else { None };
         match request.apply(api, console, seen) {
             Err(error) if confirms && error.is(ErrorCode::ChangeMoved) => {
                 let planned = request.plan(api)?;

@@ -76,7 +76,11 @@ pub(super) fn accept(api: &Api<'_>, console: &Console, args: &AcceptChange) -> R
         && !args.yes
         && !console.ask(&question)?
     {
-        shown.iter().filter(|_| console.json).try_for_each(|(_, answer)| console.out_json(answer))?;
+        if console.json {
+            for (_, answer) in &shown {
+                console.out_json(answer)?;
+            }
+        }
         console.note("not accepted");
         return Ok(Exit::Waiting);
     }

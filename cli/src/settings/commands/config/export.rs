@@ -85,8 +85,10 @@ fn files(documents: &[Document]) -> BTreeMap<PathBuf, &Document> {
     let mut files = BTreeMap::new();
     for document in documents {
         let folder = Path::new(&file_name(&document.namespace)).join(document.kind.plural());
-        let name = document.spec.get("name").and_then(|name| name.as_str());
-        let name = file_name(name.filter(|_| document.kind == DocumentKind::Workspace).unwrap_or(&document.id));
+        let name = match document.spec.get("name").and_then(|name| name.as_str()) {
+            Some(name) if document.kind == DocumentKind::Workspace => file_name(name),
+            _ => file_name(&document.id),
+        };
         let mut path = folder.join(format!("{name}.yaml"));
         if !taken.insert(path.to_string_lossy().to_lowercase()) {
             path = folder.join(format!("{name}-{}.yaml", document.id));

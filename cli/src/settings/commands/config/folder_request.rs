@@ -98,7 +98,10 @@ impl FolderRequest {
 /// How long a refused request has to wait, if it only came too early.
 fn seconds_to_wait(error: &CliError) -> Option<u64> {
     let CliError::Refused(body) = error else { return None };
-    body.details.get("retry_after_seconds")?.as_u64().filter(|_| body.reason == ErrorCode::LimitReached)
+    if body.reason != ErrorCode::LimitReached {
+        return None;
+    }
+    body.details.get("retry_after_seconds")?.as_u64()
 }
 
 /// The repository of a folder with the path in it, such as `github.com/acme/infrastructure/gate`. Two folders never have the same one.

@@ -62,15 +62,17 @@ impl DataBlock {
         };
         let no_key = [Some(String::new())];
         for key in if kind == DataKind::Object { keys } else { no_key.as_slice() } {
-            let Some(key) = key.as_ref().filter(|_| !container.contains(ANY)) else {
+            if let Some(key) = key
+                && !container.contains(ANY)
+            {
+                self.reads.extend(kind.read(|path| match path {
+                    ["bucket" | "table_name"] => Some(container.clone()),
+                    ["key"] => Some(key.clone()),
+                    _ => None,
+                }));
+            } else {
                 self.is_complete = false;
-                continue;
-            };
-            self.reads.extend(kind.read(|path| match path {
-                ["bucket" | "table_name"] => Some(container.clone()),
-                ["key"] => Some(key.clone()),
-                _ => None,
-            }));
+            }
         }
     }
 }

@@ -307,11 +307,17 @@ impl Finder<'_> {
             self.argument(scope, attribute, body);
         }
         for block in &body.blocks {
-            let iterator = block.body.value("for_each").filter(|_| block.kind == "dynamic").map(|collection| {
+            let iterator = if block.kind == "dynamic"
+                && let Some(collection) = block.body.value("for_each")
+            {
                 let name = block.body.value("iterator").map_or_else(|| block.labels.concat(), Expression::address);
                 let all = scope.evaluate(collection);
-                (name, AbstractValue::object([("key".to_owned(), all.any_key()), ("value".to_owned(), all.any_item())]))
-            });
+                let item =
+                    AbstractValue::object([("key".to_owned(), all.any_key()), ("value".to_owned(), all.any_item())]);
+                Some((name, item))
+            } else {
+                None
+            };
             self.body(&scope.with_bindings(iterator), &block.body);
         }
     }
@@ -376,11 +382,9 @@ impl Finder<'_> {
     }
 
     fn call(&mut self, scope: &EvalScope<InModule<'_>>, call: &FunctionCall, access: Access) {
-        let argument = |at: usize| {
-            call.arguments
-                .get(at)
-                .filter(|_| !call.expands)
-                .map_or_else(AbstractValue::unknown, |one| scope.evaluate(one))
+        let argument = |at: usize| match call.arguments.get(at) {
+            Some(one) if !call.expands => scope.evaluate(one),
+            _ => AbstractValue::unknown(),
         };
         let is_from_result = |at| self.modules.trace_results(|| argument(at)).1;
         self.is_from_result = is_from_result(0) || call.name == "fileset" && is_from_result(1);

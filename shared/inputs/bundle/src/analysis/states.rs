@@ -61,7 +61,10 @@ pub(super) fn instances<'m>(modules: &'m Modules<'m>, number: usize, address: &'
     };
     let is_off = std::iter::successors(Some((number, address)), caller)
         .any(|(number, address)| modules.is_switched_off(number, address));
-    let Some(scope) = modules.scope(number, address).filter(|_| !is_off) else { return Vec::new() };
+    if is_off {
+        return Vec::new();
+    }
+    let Some(scope) = modules.scope(number, address) else { return Vec::new() };
     let Some(collection) = modules.argument(number, address, "for_each") else { return vec![scope] };
     let each = |key, value| {
         let each = AbstractValue::object([("key".to_owned(), key), ("value".to_owned(), value)]);

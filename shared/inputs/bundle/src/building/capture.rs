@@ -88,7 +88,10 @@ pub(crate) fn fetch(
             Ok(None)
         })?;
     }
-    let Some(dialect) = dialects.last().copied().filter(|_| remote) else { return Ok(CapturedModules::none()) };
+    if !remote {
+        return Ok(CapturedModules::none());
+    }
+    let Some(dialect) = dialects.last().copied() else { return Ok(CapturedModules::none()) };
     let scratch = tempfile::tempdir().map_err(BundleError::io("create", std::env::temp_dir()))?;
     copy(&tree, scratch.path())?;
     // The engine follows the links to modules itself.

@@ -34,7 +34,7 @@ impl Checkout {
             let (index, ignored) =
                 (list(&["--stage", "-t"]), list(&["--others", "--ignored", "--exclude-standard", "--directory"]));
             let modules = std::fs::read_to_string(folder.join(".gitmodules")).unwrap_or_default();
-            let mut submodules = declared_submodules(&modules).filter(|_| index.is_empty()).collect::<Vec<_>>();
+            let mut submodules = if index.is_empty() { declared_submodules(&modules).collect() } else { Vec::new() };
             checkout
                 .ignored
                 .extend(ignored.split_terminator('\0').map(|path| prefix.clone() + path.trim_end_matches('/')));

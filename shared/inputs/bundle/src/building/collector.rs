@@ -32,9 +32,11 @@ impl Collector<'_> {
         // Behind a link of the tree, a file has its real path.
         let real = self.tree.real(path).filter(|real| real != path);
         if ancestors(path).any(|folder| self.tree.layout.has_entry(folder)) {
-            return real
-                .filter(|_| self.tree.layout.resolve(path).is_none() || self.tree.disk(path).is_dir())
-                .map_or(Ok(self.tree.layout.resolve(path).is_some()), |real| self.include(&real));
+            let is_in_tree = self.tree.layout.resolve(path).is_some();
+            return match real {
+                Some(real) if !is_in_tree || self.tree.disk(path).is_dir() => self.include(&real),
+                _ => Ok(is_in_tree),
+            };
         }
         let disk = self.tree.disk(path);
         let Ok(metadata) = fs::symlink_metadata(&disk) else { return Ok(false) };
@@ -163,9 +165,12 @@ impl Collector<'_> {
     /// Refuses a path that leads into such a submodule through a link.
     pub(super) fn require_target_checked_out(&self, path: &str) -> Result<(), BundleError> {
         let absent = &self.source.checkout().absent;
+        if absent.is_empty() {
+            return Ok(());
+        }
         let target =
             |link: &str| join(link, &format!("../{}", fs::read_link(self.source.top().join(link)).ok()?.to_str()?));
-        let mut targets = ancestors(path).filter(|_| !absent.is_empty()).filter_map(target);
+        let mut targets = ancestors(path).filter_map(target);
         let found = targets.find_map(|target| ancestors(&target).find_map(|folder| absent.get(folder)));
         found.map_or(Ok(()), |path| Err(BundleError::NotCheckedOut { path: path.clone() }))
     }

@@ -68,7 +68,9 @@ impl<'a> Git<'a> {
         if answer.is_err() {
             let _ = child.kill();
         }
-        let ended = child.wait().ok()?;
-        answer.ok()?.ok().filter(|_| ended.success())
+        if !child.wait().ok()?.success() {
+            return None;
+        }
+        answer.ok()?.ok()
     }
 }

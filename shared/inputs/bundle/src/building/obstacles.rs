@@ -372,7 +372,7 @@ fn of_block(block: &Block) -> Vec<Option<(Kind, usize)>> {
             let is_set = |name: &str| {
                 block.body.value(name).is_some_and(|value| *value != Expression::Null && value.as_str() != Some(""))
             };
-            let profile = has("profile", PROFILE).filter(|_| is_set("profile"));
+            let profile = if is_set("profile") { has("profile", PROFILE) } else { None };
             vec![
                 profile,
                 has("assume_role", ROLE),
@@ -390,7 +390,7 @@ fn of_block(block: &Block) -> Vec<Option<(Kind, usize)>> {
             vec![has("source_path", LAMBDA_SOURCE)]
         }
         ("terraform", _) => vec![
-            has("required_version", OLD_ENGINE).filter(|_| text("required_version").is_some_and(is_too_old)),
+            if text("required_version").is_some_and(is_too_old) { has("required_version", OLD_ENGINE) } else { None },
             block.body.blocks_of("encryption").find_map(|inner| Some((PLAN_ENCRYPTION, line_of(inner, "plan")?))),
         ],
         _ => vec![docker_command(block)],

@@ -196,7 +196,7 @@ fn collect(
     let keeps_path = reads_path
         || notes.calls.values().any(|call| call.folder.is_some())
         || analyses.iter().any(|analysis| analysis.leaves_folder);
-    notes.top_folder = source.top_folder.clone().filter(|_| reads_path);
+    notes.top_folder = if reads_path { source.top_folder.clone() } else { None };
     notes.unlocked = unlocked(source, &tree, limits)?;
     if notes != Notes::default() {
         tree.add(NOTES, &serde_json::to_vec(&notes).map_err(BundleError::damaged)?, limits)?;

@@ -41,7 +41,10 @@ impl<'a> Rules<'a> {
 
     /// Whether a file stays out unless something names it.
     pub(crate) fn withholds(&self, path: &str) -> bool {
-        let Some(source) = self.source.filter(|_| !path.starts_with(MODULES)) else { return false };
+        if path.starts_with(MODULES) {
+            return false;
+        }
+        let Some(source) = self.source else { return false };
         let (checkout, name) = (source.checkout(), path.rsplit('/').next().unwrap_or(path));
         let is_ignored = checkout.ignored(path).is_some();
         let withholds = is_ignored && is_value_file(name) && !is_found(name)
@@ -68,8 +71,10 @@ impl<'a> Rules<'a> {
 /// Adds everything below the folder `dir` to `layout` under `prefix` (empty, or ending in `/`), unless it is there already.
 pub(crate) fn scan(dir: &Path, prefix: &str, layout: &mut Layout, rules: &Rules<'_>) -> Result<(), BundleError> {
     // Behind a link, the rules for the real path hold too.
-    let top =
-        rules.source.filter(|_| !prefix.starts_with(MODULES)).and_then(|source| fs::canonicalize(source.top()).ok());
+    let top = match rules.source {
+        Some(source) if !prefix.starts_with(MODULES) => fs::canonicalize(source.top()).ok(),
+        _ => None,
+    };
     let real = top.and_then(|top| Some(fs::canonicalize(dir).ok()?.strip_prefix(top).ok()?.to_owned()));
     for entry in fs::read_dir(dir).map_err(BundleError::io("read", dir))? {
         let entry = entry.map_err(BundleError::io("read", dir))?;

@@ -24,8 +24,12 @@ pub(super) fn had_its_path(source: &Source, analyses: &[Analysis]) -> bool {
                 if let Expression::Template(own) = expression {
                     parts.extend(own.iter().map(std::ptr::from_ref));
                 }
-                let path = written(expression, &module.folder, planned).filter(|path| !is_above(path, planned));
-                needed.extend(path.filter(|_| !parts.contains(&std::ptr::from_ref(expression))));
+                if let Some(path) = written(expression, &module.folder, planned)
+                    && !is_above(&path, planned)
+                    && !parts.contains(&std::ptr::from_ref(expression))
+                {
+                    needed.push(path);
+                }
             });
         }
     }

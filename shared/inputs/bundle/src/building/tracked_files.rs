@@ -39,7 +39,10 @@ pub(super) fn add_to(tree: &mut Tree, source: &Source, limits: &Limits) -> Resul
             // These can have the value of a secret input.
             || source.rendered().is_some_and(|unit| unit.read.contains(&disk))
             || require_content_of(path, &disk).is_err();
-        let Some(metadata) = fs::symlink_metadata(&disk).ok().filter(|_| !is_skipped) else { continue };
+        if is_skipped {
+            continue;
+        }
+        let Ok(metadata) = fs::symlink_metadata(&disk) else { continue };
 
         match add(&disk, &metadata, path, &mut tree.layout, limits) {
             Err(error @ (BundleError::TooManyFiles { .. } | BundleError::FilesTooLarge { .. })) => return Err(error),
@@ -77,7 +80,7 @@ fn decrypted_files(source: &Source) -> Result<BTreeSet<String>, BundleError> {
     let mut files = BTreeSet::new();
     for prefix in &checkout.repositories {
         let arguments = ["ls-files", "-z", "--", ":(exclude,attr:!filter)", ":(exclude,attr:filter=lfs)"];
-        let list = Git::new(&source.top().join(prefix)).ask(&arguments).filter(|_| !checkout.is_silent);
+        let list = if checkout.is_silent { None } else { Git::new(&source.top().join(prefix)).ask(&arguments) };
         let list = list.ok_or_else(|| BundleError::damaged("git could not list the tracked files"))?;
         files.extend(String::from_utf8_lossy(&list).split_terminator('\0').map(|path| format!("{prefix}{path}")));
     }

@@ -200,7 +200,9 @@ impl<'l> UsageReader<'l> {
             }
             for (pattern, access) in analysis.paths.into_keys() {
                 let exact = pattern.is_exact().then(|| pattern.base.clone());
-                usage.required.extend(exact.clone().filter(|_| access == Access::Required));
+                if access == Access::Required {
+                    usage.required.extend(exact.clone());
+                }
                 match access {
                     Access::Written => usage.written.extend(exact),
                     Access::Mentioned if pattern.base == tree.planned || is_above(&pattern.base, &tree.planned) => {}
@@ -255,8 +257,9 @@ impl<'l> UsageReader<'l> {
             if is_endless || !visited.insert(real.clone()) {
                 continue;
             }
-            let is_elsewhere = self.relative(&disk) != self.relative(&real);
-            found.extend(self.relative(&real).filter(|_| is_elsewhere));
+            if self.relative(&disk) != self.relative(&real) {
+                found.extend(self.relative(&real));
+            }
             // What leads out of the repository is refused when the folder is bundled.
             if !real.starts_with(&self.top) || !real.is_dir() {
                 continue;

@@ -162,7 +162,10 @@ fn arguments(body: &Body) -> BTreeSet<&'static str> {
     while let Some(body) = open.pop() {
         names.extend(body.attributes.iter().map(|attribute| attribute.key.as_str()));
         for block in &body.blocks {
-            names.insert(block.label().filter(|_| block.kind == "dynamic").unwrap_or(&block.kind));
+            names.insert(match block.label() {
+                Some(label) if block.kind == "dynamic" => label,
+                _ => &block.kind,
+            });
             open.push(&block.body);
         }
     }

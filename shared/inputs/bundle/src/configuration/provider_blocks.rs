@@ -160,7 +160,8 @@ fn roles(body: &Body, name: &str) -> Vec<Role> {
             roles.push(Role { for_each: None, arn: arn(block) });
         } else if block.kind == "dynamic" && block.labels.iter().any(|label| label.as_str() == name) {
             // An `iterator` can take the name of anything else.
-            let content = block.body.blocks_of("content").next().filter(|_| block.body.value("iterator").is_none());
+            let has_iterator = block.body.value("iterator").is_some();
+            let content = if has_iterator { None } else { block.body.blocks_of("content").next() };
             roles.push(Role { for_each: attribute(&block.body, "for_each"), arn: content.map_or_else(unknown, arn) });
         }
     }
@@ -169,7 +170,7 @@ fn roles(body: &Body, name: &str) -> Vec<Role> {
         // A computed key can repeat `role_arn`, and the last one counts.
         let is_plain =
             matches!(&object, Expression::Object(fields) if fields.iter().all(|(key, _)| key.as_str().is_some()));
-        let arn = object.field("role_arn").filter(|_| is_plain);
+        let arn = if is_plain { object.field("role_arn") } else { None };
         roles.push(Role { for_each: None, arn: arn.cloned().unwrap_or_else(unknown) });
     }
     roles

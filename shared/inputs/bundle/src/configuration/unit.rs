@@ -122,8 +122,10 @@ impl Dependency {
     pub fn with_mocks(&self, published: &Outputs) -> BTreeMap<String, Output> {
         let is_empty = published.values.is_empty() && published.withheld.is_empty();
         let mut all = published.values.clone();
-        let mocks = self.mocks.iter().filter(|(name, _)| !published.withheld.contains_key(*name));
-        for (name, mock) in mocks.filter(|_| is_empty || self.merge != Merge::Nothing) {
+        if !is_empty && self.merge == Merge::Nothing {
+            return all;
+        }
+        for (name, mock) in self.mocks.iter().filter(|(name, _)| !published.withheld.contains_key(*name)) {
             let value = match all.get(name) {
                 None => mock.clone(),
                 Some(real) if self.merge == Merge::Fields => completed(&real.value, mock),

@@ -249,8 +249,10 @@ fn collection(text: &str) -> Option<Json> {
 /// The value of a text in the engines' syntax, if it has no variables and functions.
 pub(crate) fn constant_in(text: &str) -> Option<Json> {
     let body = parse(format!("value = {}\n", text.trim()).as_bytes()).ok()?;
-    let value = body.attribute("value").filter(|_| body.attributes.len() + body.blocks.len() == 1)?;
-    constant(&value.value)
+    if body.attributes.len() + body.blocks.len() != 1 {
+        return None;
+    }
+    constant(&body.attribute("value")?.value)
 }
 
 /// The values in a variable file.

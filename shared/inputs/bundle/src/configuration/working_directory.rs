@@ -52,7 +52,9 @@ impl WorkingDirectory {
         let mut modules = BTreeMap::new();
         let mut cache = BTreeMap::new();
         let mut worklist = vec![(String::new(), root.to_owned())];
-        while let Some((key, directory)) = worklist.pop().filter(|_| modules.len() <= Limits::default().module_calls) {
+        while let Some((key, directory)) = worklist.pop()
+            && modules.len() <= Limits::default().module_calls
+        {
             let Ok(directory) = directory.canonicalize() else { continue };
             let module = cache.entry(directory).or_insert_with_key(|directory| ParsedModule::read(directory, dialect));
 

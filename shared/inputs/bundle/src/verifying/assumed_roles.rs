@@ -60,7 +60,9 @@ impl VerifiedBundle {
         for module in Module::all(self, configuration)? {
             let mut text = if module.prefix.is_empty() { format!("# {settings}\n") } else { String::new() };
             let wanted = configuration.assuming_providers(module.prefix.trim_end_matches('.'));
-            if let Some(profiles) = profiles.as_ref().filter(|_| !wanted.is_empty()) {
+            if !wanted.is_empty()
+                && let Some(profiles) = &profiles
+            {
                 let config = module.read(order.engine.name.into())?;
                 for provider in config.definitions_of("provider").filter(|one| wanted.contains(&one.label())) {
                     text += &Provider::from_definition(provider).overridden(provider.label(), profiles);

@@ -64,7 +64,9 @@ impl VerifiedBundle {
             ));
         }
         // A bundle from side-by-side mode can be proposed again after it.
-        if let Some(hook) = notes.skipped_hooks.first().filter(|_| order.beside.is_none()) {
+        if order.beside.is_none()
+            && let Some(hook) = notes.skipped_hooks.first()
+        {
             return Err(BundleError::unit(format!(
                 "the Terragrunt hook `{}` would not run, which only side-by-side mode accepts: do the hook's work in the \
                  pipeline, remove it, and propose the directory again",
@@ -93,7 +95,9 @@ impl VerifiedBundle {
                 binder.text(name, pieces)?.map_or(Ok(Value::Null), |text| input_value(name, &text, variable))?;
             bound.insert(name.clone(), value);
         }
-        if let Some(name) = binder.inputs.mocked.first().filter(|_| !order.is_preview()) {
+        if let Some(name) = binder.inputs.mocked.first()
+            && !order.is_preview()
+        {
             let detail = format!("the plan was made with mock outputs of `{name}`, which are never applied");
             return Err(failed(FailureReason::OutputsChanged, detail));
         }
@@ -148,7 +152,9 @@ impl<'a> Binder<'a> {
                 format!("{what}: propose the directory again, which renders the unit again"),
             )
         };
-        if let Some(name) = self.notes.mocked.first().filter(|_| !self.allows_mocks()) {
+        if let Some(name) = self.notes.mocked.first()
+            && !self.allows_mocks()
+        {
             return Err(again(format!(
                 "the Terragrunt unit was rendered with mock outputs of `{name}`, which are never applied"
             )));

@@ -40,8 +40,11 @@ impl VerifiedBundle {
                     _ => continue,
                 };
                 let address = format!("{}{kind}{}", module.prefix, block.labels.join("."));
-                let arguments = block.body.argument_lines().filter(|_| kind.is_empty() && !is_unit);
-                let arguments = Vec::from_iter(arguments.map(|(name, line)| (format!("{address}.{name}"), line)));
+                let arguments = if kind.is_empty() && !is_unit {
+                    block.body.argument_lines().map(|(name, line)| (format!("{address}.{name}"), line)).collect()
+                } else {
+                    Vec::new()
+                };
                 for (name, line) in arguments.into_iter().chain([(address, block.line.max(1))]) {
                     let (file, line) = if is_unit { ("terragrunt.hcl", 1) } else { (file, line) };
                     lines.0.entry(name).or_insert_with(|| SourceLine { file: file.to_owned(), line });

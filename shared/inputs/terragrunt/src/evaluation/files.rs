@@ -107,9 +107,10 @@ impl FileContext<'_> {
     /// Evaluates `read_tfvars_file`, which returns a JSON string.
     pub(super) fn read_tfvars_file(&self, path: &AbstractValue, line: usize) -> AbstractValue {
         let content = self.read_file(&self.frame.directory, path, line);
-        let Some(text) = content.to_exact_string().filter(|_| !is_json(path.to_partial_string().known_suffix())) else {
+        let Some(text) = content.to_exact_string() else { return content };
+        if is_json(path.to_partial_string().known_suffix()) {
             return content;
-        };
+        }
 
         let values = parse(text.as_bytes()).ok().and_then(|body| evaluate_body(&self.scope(), &body).to_json());
         values

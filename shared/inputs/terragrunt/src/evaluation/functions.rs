@@ -143,7 +143,10 @@ impl FileContext<'_> {
 
     fn get_env(&self, name: &AbstractValue, default: Option<&AbstractValue>, is_chosen: bool) -> Option<AbstractValue> {
         // The name appears in messages, so it must not depend on a secret.
-        let name = name.to_exact_string().filter(|_| name.all_origins().is_empty())?;
+        if !name.all_origins().is_empty() {
+            return None;
+        }
+        let name = name.to_exact_string()?;
         let trace = &mut self.evaluation.trace.borrow_mut();
         trace.environment.insert(name.clone());
 
@@ -169,7 +172,8 @@ impl FileContext<'_> {
     }
 
     fn run_cmd(&self, arguments: &[AbstractValue]) -> AbstractValue {
-        let words = arguments.iter().map_while(|word| word.to_exact_string().filter(|_| word.all_origins().is_empty()));
+        let words =
+            arguments.iter().take_while(|word| word.all_origins().is_empty()).map_while(AbstractValue::to_exact_string);
         let words: Vec<String> = words.skip_while(|word| word.starts_with("--terragrunt-")).collect();
         let mut files = Vec::from_iter(words.iter().map(|word| normalize_path(&self.frame.directory.join(word))));
         files.retain(|file| file.is_file());

@@ -36,7 +36,8 @@ fn expand(value: Value) -> Value {
     match value {
         Value::Array(items) => items.into_iter().map(expand).collect(),
         Value::Object(fields) => {
-            match fields.iter().next().filter(|_| fields.len() == 1).map(|(key, one)| (key.as_str(), one)) {
+            let only = if fields.len() == 1 { fields.iter().next() } else { None };
+            match only.map(|(key, one)| (key.as_str(), one)) {
                 Some(("json", inner)) => expand(inner.clone()).to_string().into(),
                 Some(("times", pair)) => pair[0].as_str().unwrap().repeat(pair[1].as_u64().unwrap() as usize).into(),
                 Some(("allow", pair)) if pair[1].is_string() => {

@@ -49,7 +49,11 @@ impl FlowGraph<'_> {
             self.trace(open, &mut |(own, part)| {
                 has_field |= matches!(part.reference(), Some(("local" | "var", _))) && part.address().ends_with(".arn");
                 if part.reference() == Some(("each", "value")) && followed.insert(own.to_owned()) {
-                    next.extend(block.body.value("for_each").filter(|_| own == prefix).map(|value| (own, value)));
+                    if own == prefix
+                        && let Some(value) = block.body.value("for_each")
+                    {
+                        next.push((own, value));
+                    }
                     let calls = self.modules.get(own).into_iter().flat_map(|config| config.definitions_of("module"));
                     let calls = calls.filter(|call| prefix.starts_with(&format!("{own}{}.", call.name())));
                     next.extend(calls.filter_map(|call| Some((own, call.argument("for_each")?))));

@@ -118,7 +118,11 @@ fn a_need_is_a_finding_if_it_is_new_or_was_met() {
         for (case, rows, expected) in cases {
             let found = breaking(&rows, line[0]);
             wrong.extend((found.as_ref().map(|one| one.severity) != expected).then(|| format!("{}, {case}", line[0])));
-            found.into_iter().filter(|_| case == "new").for_each(|one| writeln!(wording, "{}", one.to_line()).unwrap());
+            if case == "new"
+                && let Some(one) = found
+            {
+                writeln!(wording, "{}", one.to_line()).unwrap();
+            }
         }
     }
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
