@@ -1,5 +1,7 @@
 //! Formats values for people: times, sizes, tables, and text of unknown origin, whose control characters are escaped.
 
+use jiff::SignedDuration;
+use jiff::civil::{DateTime, datetime};
 use jiff::tz::TimeZone;
 use plangate_api::{FreezeScope, FreezeView};
 use plangate_base::display::list_some;
@@ -14,21 +16,18 @@ use plangate_records::run::Actor;
 /// A date and time in the reader's time zone, with the name of the zone: `2026-11-30 06:00:00 CET`.
 pub(crate) fn moment(at: Timestamp) -> String {
     let (local, zone) = local(at);
-    format!("{} {zone}", local.to_string().replace('T', " ").trim_end_matches('Z'))
+    format!("{} {zone}", local.strftime("%Y-%m-%d %H:%M:%S"))
 }
 
 /// A time of day in the reader's time zone: `06:00:00`.
 pub(crate) fn time_of_day(at: Timestamp) -> String {
-    local(at).0.to_string().chars().skip(11).take(8).collect()
+    local(at).0.strftime("%H:%M:%S").to_string()
 }
 
 /// A time in the reader's time zone, without what is evident: `06:00` within a day from `now`, otherwise `2026-11-30`.
 pub(crate) fn short_moment(at: Timestamp, now: Timestamp) -> String {
-    if now.seconds_until(at) < 86_400 {
-        time_of_day(at).chars().take(5).collect()
-    } else {
-        local(at).0.to_string().chars().take(10).collect()
-    }
+    let format = if now.seconds_until(at) < 86_400 { "%H:%M" } else { "%Y-%m-%d" };
+    local(at).0.strftime(format).to_string()
 }
 
 /// A time as its distance from `now`: `in 58 min`, `now`, `3 h ago`.
@@ -40,17 +39,19 @@ pub(crate) fn distance(at: Timestamp, now: Timestamp) -> String {
     }
 }
 
-/// What a clock on the reader's wall shows, written as a time in UTC, and the name of the time zone.
+/// What a clock on the reader's wall shows, and the name of the time zone.
 ///
 /// The zone is that of `TZ`, then that of `/etc/localtime`. Without a valid one, it is UTC.
-fn local(at: Timestamp) -> (Timestamp, String) {
+fn local(at: Timestamp) -> (DateTime, String) {
     let zone = TimeZone::try_system().unwrap_or(TimeZone::UTC);
     let shifted = jiff::Timestamp::from_second(at.unix_seconds()).ok().and_then(|moment| {
         let info = zone.to_offset_info(moment);
         let local = Timestamp::from_unix_seconds(at.unix_seconds() + i64::from(info.offset().seconds()));
         Some((local.ok()?, inert(info.abbreviation())))
     });
-    shifted.unwrap_or_else(|| (at, "UTC".to_owned()))
+    let (shifted, name) = shifted.unwrap_or_else(|| (at, "UTC".to_owned()));
+    let epoch = datetime(1970, 1, 1, 0, 0, 0, 0);
+    (epoch.saturating_add(SignedDuration::from_secs(shifted.unix_seconds())), name)
 }
 
 /// A person with the IAM identity or Slack account that was used, or the part of plangate that acted.

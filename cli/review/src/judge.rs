@@ -25,7 +25,7 @@ use crate::checks::FailedCheck;
 use crate::fingerprints::Fingerprints;
 use crate::overwrites::PlanObjects;
 use crate::plan_json::PlanJson;
-use crate::redaction::{ConfigurationGap, Redaction};
+use crate::redaction::{ConfigurationGap, Guesses, Redaction};
 use crate::shared_outputs::SharedOutputs;
 use crate::source_map::SourceMap;
 use crate::unguessed::UnguessedResult;
@@ -124,7 +124,7 @@ impl Judge {
         let is_outdated = !self.has_configuration_flag
             && directory.as_ref().is_some_and(|files| configuration::is_newer_than(files, &json.path));
         let redaction =
-            redaction::like_a_run(&mut plan, &self.redactions, directory.as_ref(), is_outdated, &outline, true);
+            redaction::redact(&mut plan, &self.redactions, directory.as_ref(), is_outdated, &outline, Guesses::Redact);
         drop(outline);
 
         let projection = RedactedPlan::new(&redaction.secrets.search, &plan, &self.redactions);
@@ -242,7 +242,7 @@ impl Judge {
     ) -> Result<UnguessedResult, FileError> {
         let mut plan = PlanDocument::parse_untrusted(&json.bytes).map_err(|error| json.explain(&error))?;
         let outline = PlanOutline::from_plan(&plan);
-        let redaction = redaction::like_a_run(&mut plan, &self.redactions, directory, is_outdated, &outline, false);
+        let redaction = redaction::redact(&mut plan, &self.redactions, directory, is_outdated, &outline, Guesses::Keep);
         let projection = RedactedPlan::new(&redaction.secrets.search, &plan, &self.redactions);
 
         let policy = Policy { own_rules: None, max_monthly_increase: None, ..self.policy.clone() };

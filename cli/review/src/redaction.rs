@@ -25,6 +25,14 @@ pub(crate) enum ConfigurationGap {
     RemovedBlocks,
 }
 
+/// What becomes of the values that may depend on a secret, but are not known to.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Guesses {
+    Redact,
+    /// Only known secrets are redacted, so the result must not be shown.
+    Keep,
+}
+
 /// Follows secrets only through the files that are there, so that `project` and `guard` keep their digests and results.
 pub(crate) fn with_files(
     plan: &mut PlanDocument<'_>,
@@ -40,18 +48,21 @@ pub(crate) fn with_files(
     secrets.search
 }
 
-/// Redacts as a run does. The `outline` stands in for missing modules, and for all if the `directory` is outdated. Unless it
-/// `guesses`, it redacts only known secrets, and the result must not be shown.
-pub(crate) fn like_a_run(
+/// Redacts as a run does. The `outline` stands in for missing modules, and for all if the `directory` is outdated.
+pub(crate) fn redact(
     plan: &mut PlanDocument<'_>,
     policy: &RedactionPolicy,
     directory: Option<&WorkingDirectory>,
     is_outdated: bool,
     outline: &PlanOutline<'_>,
-    guesses: bool,
+    guesses: Guesses,
 ) -> Redaction {
     // A runner's record of other states is knowledge.
-    let remote = if guesses || !plan.is_bare() { RemoteOutputRule::FromPlan } else { RemoteOutputRule::Ignored };
+    let remote = if guesses == Guesses::Redact || !plan.is_bare() {
+        RemoteOutputRule::FromPlan
+    } else {
+        RemoteOutputRule::Ignored
+    };
     let current = if is_outdated { None } else { directory };
     let mut files = current.map(|directory| directory.to_configuration(Vec::new())).unwrap_or_default();
     let has_all_modules = outline.is_covered_by(&files.modules);
@@ -62,7 +73,7 @@ pub(crate) fn like_a_run(
     let mut secrets = find(plan, policy, Some(&files), remote);
 
     let copies = secrets.blocks_with_unmarked_copies();
-    let needs_every_block = guesses && !copies.is_empty() && plan.is_bare();
+    let needs_every_block = guesses == Guesses::Redact && !copies.is_empty() && plan.is_bare();
     let missing = if needs_every_block { outline.missing_modules(plan, &files.modules, &copies) } else { Vec::new() };
     let gap = match directory {
         _ if missing.is_empty() => None,

@@ -10,6 +10,7 @@ use plangate_plan::value::Value;
 use plangate_secrets::{PlanOutline, RedactionPolicy};
 
 use crate::plan_json::PlanJson;
+use crate::redaction::Guesses;
 use crate::{configuration, redaction};
 
 #[derive(Default)]
@@ -35,7 +36,7 @@ impl SharedOutputs {
             let files =
                 json.configuration.as_ref().and_then(|root| configuration::read_matching(root, &plan, &outline).0);
             let search =
-                redaction::like_a_run(&mut plan, policy, files.as_ref(), false, &outline, false).secrets.search;
+                redaction::redact(&mut plan, policy, files.as_ref(), false, &outline, Guesses::Keep).secrets.search;
 
             for output in plan.planned().outputs.iter().filter(|output| !output.is_masked()) {
                 let leaves = output.before.iter().chain(&output.after).flat_map(Value::leaves);

@@ -234,16 +234,23 @@ fn show(api: &Api<'_>, console: &Console, view: &RunView, args: &Approve) -> Res
     Ok(Shown { digest: projection.digest(), tally: summary.tally(), critical: summary.judgement.verdict.critical() })
 }
 
+/// One of several runs that are approved together.
+struct AwaitingRun {
+    id: RunId,
+    plan: VerifiedRedactedPlan,
+    view: RunView,
+}
+
 /// Shows the whole change of several runs, and what they have in common only once. Returns the number of critical findings.
-fn show_grouped(console: &Console, runs: &[(RunId, VerifiedRedactedPlan, RunView)]) -> Result<u64, CliError> {
-    let plans = runs.iter().map(|(_, projection, _)| projection.view()).collect::<Result<Vec<_>, _>>()?;
-    let summaries = Vec::from_iter(runs.iter().zip(&plans).map(|((.., view), plan)| view.summary(Some(plan))));
+fn show_grouped(console: &Console, runs: &[AwaitingRun]) -> Result<u64, CliError> {
+    let plans = runs.iter().map(|run| run.plan.view()).collect::<Result<Vec<_>, _>>()?;
+    let summaries = Vec::from_iter(runs.iter().zip(&plans).map(|(run, plan)| run.view.summary(Some(plan))));
     let group = GroupSummary::new(&Vec::from_iter(&summaries));
     let paint = console.err_paint;
 
     let mut text = String::new();
-    for ((run, projection, _), summary) in runs.iter().zip(&summaries) {
-        let ids = paint.tone(Tone::Dim, &format!("({run}, redacted plan {})", projection.digest()));
+    for (run, summary) in runs.iter().zip(&summaries) {
+        let ids = paint.tone(Tone::Dim, &format!("({}, redacted plan {})", run.id, run.plan.digest()));
         text += &format!("{}: {} {ids}\n", summary.workspace, summary.run.qualified(&summary.tally()));
     }
     let marks = if paint.0 { Marks::Colour } else { Marks::Plain };
@@ -275,9 +282,9 @@ fn approve_several(api: &Api<'_>, console: &Console, args: &Approve) -> Result<E
         if view.run.status != Status::AwaitingApproval {
             return Err(CliError::refused(ErrorCode::NotAwaitingApproval, format!("{run} is `{}`", view.run.status)));
         }
-        shown.push((run, fetch_plan(api, console, &view, args)?, view));
+        shown.push(AwaitingRun { id: run, plan: fetch_plan(api, console, &view, args)?, view });
     }
-    shown.sort_by(|(.., one), (.., other)| one.run.workspace_name().cmp(other.run.workspace_name()));
+    shown.sort_by(|one, other| one.view.run.workspace_name().cmp(other.view.run.workspace_name()));
     let critical = show_grouped(console, &shown)?;
     if !args.yes && !console.ask(&format!("Approve {}?", count(shown.len() as u64, "run")))? {
         console.note("not approved");
@@ -285,8 +292,8 @@ fn approve_several(api: &Api<'_>, console: &Console, args: &Approve) -> Result<E
     }
     let reason = reason(console, args, critical)?;
     let (mut exits, mut answers) = (Vec::new(), Vec::new());
-    for (run, projection, view) in shown {
-        let projection = projection.digest();
+    for AwaitingRun { id: run, plan, view } in shown {
+        let projection = plan.digest();
         let answer = signed_approval::sign(console, &run, &view, projection, args.key.as_deref()).and_then(|signed| {
             let projection = view.run.digest_to_approve(projection);
             send_approval(

@@ -146,6 +146,13 @@ struct Versions {
     delete_markers: u64,
 }
 
+/// An S3 object with the bytes of its oldest version.
+struct FetchedObject {
+    key: String,
+    versions: Versions,
+    bytes: String,
+}
+
 type Chains = BTreeMap<(bool, String), (Chain, u64)>;
 
 impl<'a> Clients<'a> {
@@ -223,7 +230,9 @@ impl<'a> Clients<'a> {
             for piece in page.chunks(CONCURRENCY) {
                 let known =
                     |key: &str, version: &str| earlier.as_mut()?.bytes(key, version, &file, parse_witness_key(key)?);
-                for (key, versions, bytes) in self.fetch(piece, witness::WITNESS_LIMIT as u64, known).await? {
+                for FetchedObject { key, versions, bytes } in
+                    self.fetch(piece, witness::WITNESS_LIMIT as u64, known).await?
+                {
                     match parse_witness_key(&key) {
                         Some(seq) => {
                             number += 1;
@@ -242,8 +251,8 @@ impl<'a> Clients<'a> {
         let mut pages = Pages::new(TAMPERING);
         while let Some(page) = self.page(&mut pages).await? {
             for piece in page.chunks(CONCURRENCY) {
-                for (key, _, record) in self.fetch(piece, 4 * EVENT_LIMIT as u64, |_, _| None).await? {
-                    folder.append("noticed.jsonl", &[NoticedRecord { key, record }])?;
+                for object in self.fetch(piece, 4 * EVENT_LIMIT as u64, |_, _| None).await? {
+                    folder.append("noticed.jsonl", &[NoticedRecord { key: object.key, record: object.bytes }])?;
                 }
             }
         }
@@ -265,7 +274,7 @@ impl<'a> Clients<'a> {
                     earlier.as_mut()?.bytes(key, version, &ExportFolder::file_of("archive", &chain), seq)
                 };
                 let mut lines: BTreeMap<String, Vec<ArchivedEvent>> = BTreeMap::new();
-                for (key, versions, bytes) in self.fetch(piece, EVENT_LIMIT as u64, known).await? {
+                for FetchedObject { key, versions, bytes } in self.fetch(piece, EVENT_LIMIT as u64, known).await? {
                     let Some((chain, seq)) = parse_event_key(&key) else {
                         folder.append("strays.jsonl", &[StrayEntry { source: Store::Archive, key }])?;
                         continue;
@@ -333,7 +342,7 @@ impl<'a> Clients<'a> {
         piece: &[(String, Versions)],
         limit: u64,
         mut known: impl FnMut(&str, &str) -> Option<String>,
-    ) -> Result<Vec<(String, Versions, String)>, CliError> {
+    ) -> Result<Vec<FetchedObject>, CliError> {
         let mut handles: Vec<tokio::task::JoinHandle<Result<String, CliError>>> = Vec::new();
         for (key, versions) in piece {
             let request = self.s3.get_object().key(key).set_version_id(versions.oldest.clone());
@@ -352,7 +361,7 @@ impl<'a> Clients<'a> {
         let mut fetched = Vec::new();
         for ((key, versions), handle) in piece.iter().zip(handles) {
             let bytes = handle.await.map_err(|error| CliError::Machine(error.to_string()))??;
-            fetched.push((key.clone(), versions.clone(), bytes));
+            fetched.push(FetchedObject { key: key.clone(), versions: versions.clone(), bytes });
         }
         Ok(fetched)
     }

@@ -63,7 +63,19 @@ pub(super) struct Question<'a> {
 }
 
 /// A version, with the part of the period in which it was in effect.
-type InEffect<'a> = (&'a str, &'a Version, Period);
+#[derive(Clone, Copy)]
+struct InEffect<'a> {
+    id: &'a str,
+    version: &'a Version,
+    period: Period,
+}
+
+/// The spec of a version, with the part of the period in which it was in effect.
+struct SpecInEffect<'a, T> {
+    id: &'a str,
+    spec: T,
+    period: Period,
+}
 
 /// A workspace or a namespace, and when a grant covered it.
 struct Place<'a> {
@@ -78,15 +90,15 @@ impl Question<'_> {
         let mut found = Rights::default();
         let people = People::of(ledgers, self.period, &mut found.unanswered);
         let mut workspaces = Workspaces::default();
-        for entry @ (id, version, _) in in_effect(ledgers, DocumentKind::Workspace, self.period) {
+        for entry @ InEffect { id, version, .. } in in_effect(ledgers, DocumentKind::Workspace, self.period) {
             if self.workspaces.as_ref().is_none_or(|wanted| wanted.contains(id)) {
                 workspaces.by_id.entry(id).or_default().push(entry);
                 workspaces.by_namespace.entry(version.namespace.as_deref()).or_default().push(entry);
             }
         }
         let mut needs_namespaces = false;
-        for (id, grant, period) in specs::<GrantSpec>(ledgers, DocumentKind::Grant, self.period, &mut found.unanswered)
-        {
+        let grants = specs::<GrantSpec>(ledgers, DocumentKind::Grant, self.period, &mut found.unanswered);
+        for SpecInEffect { id, spec: grant, period } in grants {
             let Some(period) = before(period, grant.until) else { continue };
             if self.action.is_some_and(|action| !grant.has_action(action)) {
                 continue;
@@ -148,7 +160,7 @@ impl Question<'_> {
             covered.extend(workspaces.by_namespace.get(&namespace).into_iter().flatten());
             places.extend(lists_namespaces.then_some(Place { workspace: None, name: None, namespace, period }));
         }
-        places.extend(covered.into_iter().map(|&(id, version, period)| Place {
+        places.extend(covered.into_iter().map(|&InEffect { id, version, period }| Place {
             workspace: Some(id),
             name: version.name(),
             namespace: version.namespace.as_deref(),
@@ -196,10 +208,11 @@ impl People {
     fn of(ledgers: &Ledgers, period: Period, gaps: &mut Vec<Gap>) -> Self {
         let principals = BTreeMap::from([(FIRST_ADMINISTRATOR.to_owned(), vec![(false, period)])]);
         let mut people = Self { principals, members: BTreeMap::new() };
-        for (_, principal, period) in specs::<PrincipalSpec>(ledgers, DocumentKind::Principal, period, gaps) {
+        let principals = specs::<PrincipalSpec>(ledgers, DocumentKind::Principal, period, gaps);
+        for SpecInEffect { spec: principal, period, .. } in principals {
             people.principals.entry(principal.person.to_string()).or_default().push((principal.bot, period));
         }
-        for (id, group, period) in specs::<GroupSpec>(ledgers, DocumentKind::Group, period, gaps) {
+        for SpecInEffect { id, spec: group, period } in specs::<GroupSpec>(ledgers, DocumentKind::Group, period, gaps) {
             let members = group.members.iter().map(|member| (member.to_string(), period));
             people.members.entry(id.to_owned()).or_default().extend(members);
         }
@@ -223,7 +236,7 @@ impl People {
 fn in_effect(ledgers: &Ledgers, kind: DocumentKind, period: Period) -> impl Iterator<Item = InEffect<'_>> {
     ledgers.versions(kind).filter_map(move |(id, version)| {
         let since = common(period, Period { first: version.from, last: period.last })?;
-        Some((id, version, before(since, version.until)?))
+        Some(InEffect { id, version, period: before(since, version.until)? })
     })
 }
 
@@ -233,11 +246,11 @@ fn specs<'a, T: DeserializeOwned>(
     kind: DocumentKind,
     period: Period,
     gaps: &mut Vec<Gap>,
-) -> Vec<(&'a str, T, Period)> {
+) -> Vec<SpecInEffect<'a, T>> {
     let mut specs = Vec::new();
-    for entry @ (id, version, period) in in_effect(ledgers, kind, period) {
+    for entry @ InEffect { id, version, period } in in_effect(ledgers, kind, period) {
         match T::deserialize(&version.spec) {
-            Ok(spec) => specs.push((id, spec, period)),
+            Ok(spec) => specs.push(SpecInEffect { id, spec, period }),
             Err(_) => {
                 gaps.push(gap(kind, entry, "this CLI version cannot read the document, so permissions may be missing"))
             }
@@ -246,7 +259,7 @@ fn specs<'a, T: DeserializeOwned>(
     specs
 }
 
-fn gap(document: DocumentKind, (id, version, period): InEffect<'_>, why: &'static str) -> Gap {
+fn gap(document: DocumentKind, InEffect { id, version, period }: InEffect<'_>, why: &'static str) -> Gap {
     let name = version.name().map(str::to_owned);
     Gap { document, id: id.to_owned(), name, from: period.first, to: period.last, why }
 }

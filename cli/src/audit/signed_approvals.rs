@@ -259,11 +259,18 @@ struct Apply {
     bundle: Option<Digest>,
     /// The digest of the list that the runner read for the plan.
     list: Option<Digest>,
-    /// The time of the order, and the digests of the plan file and of the projection.
-    ordered: Option<(Timestamp, Digest, Digest)>,
+    ordered: Option<ApplyOrder>,
     ended_at: Option<Timestamp>,
     /// Whether the engine was started.
     has_run: bool,
+}
+
+/// When the apply was ordered, and the digests of its plan file and its redacted plan.
+#[derive(Debug)]
+struct ApplyOrder {
+    at: Timestamp,
+    artifact: Digest,
+    projection: Digest,
 }
 
 impl Apply {
@@ -275,7 +282,7 @@ impl Apply {
                 EventKind::RunProposed { bundle, .. } => apply.bundle = Some(bundle),
                 EventKind::PlanReceived { plan } => apply.list = plan.approvers.map(|approvers| approvers.digest),
                 EventKind::ApplyOrdered { artifact, projection, .. } => {
-                    apply.ordered = Some((event.at, artifact, projection));
+                    apply.ordered = Some(ApplyOrder { at: event.at, artifact, projection });
                 }
                 EventKind::ApplyReceived { apply: record } => apply.has_run |= record.exit_code.is_some(),
                 EventKind::RunEnded { status, .. } => {
@@ -319,7 +326,7 @@ impl List {
         let Some((_, before)) = self.0.iter().find(|(_, approvers)| approvers.digest() == before) else {
             return false;
         };
-        let during = apply.ordered.as_ref().map_or(&[][..], |(ordered_at, ..)| self.during(apply, *ordered_at));
+        let during = apply.ordered.as_ref().map_or(&[][..], |order| self.during(apply, order.at));
         during.iter().any(|(_, approvers)| approvers.required() == 0 && approvers.version() > before.version())
     }
 
@@ -335,7 +342,8 @@ impl List {
         apply: &Apply,
         approvals: Option<&str>,
     ) -> Result<Option<SignedRun>, String> {
-        let (Some(bundle), Some((ordered_at, artifact, projection))) = (&apply.bundle, &apply.ordered) else {
+        let (Some(bundle), Some(ApplyOrder { at: ordered_at, artifact, projection })) = (&apply.bundle, &apply.ordered)
+        else {
             return Ok(None);
         };
         // A run without a list was planned after the deletion of the list, which `deleted` reports.
@@ -414,7 +422,7 @@ mod tests {
         let renewed = next(Some(&ended), 1);
         let [before, after] = [&first, &renewed].map(Approvers::digest);
         let apply = Apply {
-            ordered: Some((at(5), Digest::of(b""), Digest::of(b""))),
+            ordered: Some(ApplyOrder { at: at(5), artifact: Digest::of(b""), projection: Digest::of(b"") }),
             ended_at: Some(at(5)),
             ..Apply::default()
         };

@@ -57,7 +57,8 @@ impl Proposal {
     ) -> Result<(ProposeRequest, Bundle), CliError> {
         let Self { source, workspace, .. } = self;
         let locks = same_state::require(console, &source, &workspace)?;
-        let rendered = terragrunt::rendered(source.clone(), Some((api, &workspace, self.kind)), console)?;
+        let purpose = terragrunt::Purpose { api, workspace: &workspace, kind: self.kind };
+        let rendered = terragrunt::rendered(source.clone(), Some(purpose), console)?;
         let bundle = engine::build_bundle(rendered.with_backend_locks(locks), Some(&workspace), console, |draft| {
             Ok(announce(api, &workspace.id, draft)?.paths)
         })?;

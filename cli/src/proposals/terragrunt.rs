@@ -19,7 +19,12 @@ use crate::proposals::engine::reaches_a_person;
 use crate::proposals::environment;
 
 /// The run that a unit is rendered for.
-pub(crate) type Purpose<'a> = (&'a Api<'a>, &'a ProposedWorkspace, Kind);
+#[derive(Clone, Copy)]
+pub(crate) struct Purpose<'a> {
+    pub(crate) api: &'a Api<'a>,
+    pub(crate) workspace: &'a ProposedWorkspace,
+    pub(crate) kind: Kind,
+}
 
 /// What to bundle for `source`: the folder itself, unless it is a unit.
 ///
@@ -27,7 +32,7 @@ pub(crate) type Purpose<'a> = (&'a Api<'a>, &'a ProposedWorkspace, Kind);
 /// The unit is refused, or Terragrunt fails.
 pub(crate) fn rendered(source: Source, purpose: Option<Purpose<'_>>, console: &Console) -> Result<Source, CliError> {
     let limits = Limits::default();
-    let workspace = purpose.map(|(_, workspace, _)| workspace);
+    let workspace = purpose.map(|purpose| purpose.workspace);
     let source = source.with_account(workspace.and_then(|workspace| workspace.account.clone()));
     let Some(unit) = TerragruntUnit::read(&source, &limits)? else { return Ok(source) };
     let unit = unit.side_by_side(workspace.is_some_and(|workspace| workspace.may_be_side_by_side));
@@ -40,13 +45,13 @@ pub(crate) fn rendered(source: Source, purpose: Option<Purpose<'_>>, console: &C
         TerragruntCli { binary: &program, fake_engine: &stand_in, engine, is_interactive: reaches_a_person(console) };
     let outputs = |name: &str| {
         match purpose {
-        Some((api, ..)) => outputs_of(api, name).map_err(|error| error.to_string()),
+        Some(Purpose { api, .. }) => outputs_of(api, name).map_err(|error| error.to_string()),
         None => Err("this command does not use the API, so it cannot read the outputs of other workspaces; use `plangate propose`".to_owned()),
     }
     };
     console.step("rendering the unit with Terragrunt");
     let source =
-        unit.render(terragrunt, &outputs, purpose.is_some_and(|(.., kind)| kind == Kind::PlanOnly), &limits)?;
+        unit.render(terragrunt, &outputs, purpose.is_some_and(|purpose| purpose.kind == Kind::PlanOnly), &limits)?;
     // The runner decides what is open here.
     let is_certain = workspace.is_some_and(|workspace| workspace.secrets.is_some() && workspace.var_files.is_empty());
     let is_given = |name: &String| {

@@ -29,7 +29,7 @@ pub(super) fn confirm(api: &Api<'_>, console: &Console, names: &[RunName]) -> Re
         }
     }
 
-    let mut results = send(api, &runs, true)?;
+    let mut results = send(api, &runs, Mode::Validate)?;
     results.iter().for_each(|result| note_refusal(console, result));
     let ready: Vec<&BaselineResult> = results.iter().filter(|one| one.result == BaselineProgress::Ready).collect();
     let is_declined = !ready.is_empty() && !ask(console, &ready)?;
@@ -38,7 +38,7 @@ pub(super) fn confirm(api: &Api<'_>, console: &Console, names: &[RunName]) -> Re
         console.note("nothing was confirmed, so the first apply in each workspace needs an approval after its merge");
     } else {
         let runs: Vec<RunId> = ready.iter().map(|one| one.run.clone()).collect();
-        for answered in send(api, &runs, false)? {
+        for answered in send(api, &runs, Mode::Write)? {
             note_refusal(console, &answered);
             if let Some(result) = results.iter_mut().find(|one| one.run == answered.run) {
                 *result = answered;
@@ -63,10 +63,16 @@ pub(super) fn confirm(api: &Api<'_>, console: &Console, names: &[RunName]) -> Re
     Ok(exit)
 }
 
-fn send(api: &Api<'_>, runs: &[RunId], validate_only: bool) -> Result<Vec<BaselineResult>, CliError> {
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Mode {
+    Validate,
+    Write,
+}
+
+fn send(api: &Api<'_>, runs: &[RunId], mode: Mode) -> Result<Vec<BaselineResult>, CliError> {
     let mut results = Vec::new();
     for runs in runs.chunks(MAX_BASELINE_RUNS) {
-        let request = BaselineRequest { runs: runs.to_vec(), validate_only };
+        let request = BaselineRequest { runs: runs.to_vec(), validate_only: mode == Mode::Validate };
         let answer: BaselineAnswer =
             api.send(&Method::POST, &["v1", "baselines"], &request, RetryPolicy::Idempotent)?;
         results.extend(answer.baselines);

@@ -12,6 +12,7 @@ use plangate_bundle::{BundleError, Limits};
 use plangate_hcl::{Body, ConfigFile};
 
 use crate::evaluation::normalize_path;
+use crate::obstacles::GeneratedFile;
 use crate::unit::TerragruntUnit;
 
 impl TerragruntUnit {
@@ -21,7 +22,7 @@ impl TerragruntUnit {
         let is_own_module = self.module_directory().as_deref() == Some(self.directory());
         let mut files = if is_own_module { Vec::new() } else { bodies(&self.source, limits)? };
 
-        for (_, path, contents) in self.generated_files() {
+        for GeneratedFile { path, contents, .. } in self.generated_files() {
             let Some(path) = path else { continue };
             let name = path.trim_start_matches("./");
             // A gap becomes a reference to an undefined variable, and so stays unknown.
@@ -54,7 +55,7 @@ impl TerragruntUnit {
             names.extend(names_in_file(&file.to_string_lossy(), &content, limits).ok()?);
         }
 
-        for (_, path, contents) in self.generated_files() {
+        for GeneratedFile { path, contents, .. } in self.generated_files() {
             let path = path?;
             if is_found(path.trim_start_matches("./")) {
                 names.extend(names_in_file(&path, contents.to_exact_string()?.as_bytes(), limits).ok()?);
@@ -66,7 +67,7 @@ impl TerragruntUnit {
 
     /// Whether an input is exactly one output of a dependency. Then a bundle has only the name of that output.
     pub(crate) fn passes_output_to(&self, input: &str) -> bool {
-        let mut references = self.trace.bound_by_runner.iter().map(|(_, reference, _)| reference);
+        let mut references = self.trace.bound_by_runner.iter().map(|bound| &bound.reference);
         references.any(|reference| reference.input == input && !reference.is_nested && !reference.is_in_template)
     }
 

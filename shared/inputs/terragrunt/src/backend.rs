@@ -74,7 +74,7 @@ impl TerragruntUnit {
         let computed =
             dependencies.iter().flat_map(|dependency| dependency.computed.iter().map(move |name| (dependency, name)));
         let passed = self.trace.bound_by_runner.iter();
-        let passed = passed.filter_map(|(_, reference, index)| dependencies.get(*index).zip(reference.path.first()));
+        let passed = passed.filter_map(|bound| dependencies.get(bound.dependency).zip(bound.reference.path.first()));
 
         let used = computed.chain(passed);
         used.filter_map(|(dependency, name)| {
@@ -86,8 +86,8 @@ impl TerragruntUnit {
     /// Returns each environment variable whose default in `get_env` decides a setting that locates the state, with that setting.
     pub fn location_defaults(&self) -> BTreeSet<(String, &'static str)> {
         let has_backend = |contents: &AbstractValue| contents.to_partial_string().to_template().contains("backend \"");
-        let files = self.generated_files().into_iter().filter(|(name, ..)| name != "remote_state");
-        let generated = Vec::from_iter(files.map(|(_, _, contents)| contents).filter(has_backend));
+        let files = self.generated_files().into_iter().filter(|file| file.name != "remote_state");
+        let generated = Vec::from_iter(files.map(|file| file.contents).filter(has_backend));
         let config = self.configuration.get("remote_state").get("config");
 
         let mut found = BTreeSet::new();
@@ -109,7 +109,7 @@ impl TerragruntUnit {
     pub fn may_hide_backend(&self) -> bool {
         self.configuration.get("remote_state").can_be_present()
             || self.module_directory().is_none()
-            || self.generated_files().iter().any(|(_, _, contents)| contents.to_exact_string().is_none())
+            || self.generated_files().iter().any(|file| file.contents.to_exact_string().is_none())
     }
 
     /// Reads the unit's module, if it is in the repository, with the unit's backend. Without the `terragrunt` binary,
@@ -144,10 +144,10 @@ impl TerragruntUnit {
 
     /// Derives the backend settings from the unit's files alone.
     fn static_backend_settings(&self) -> BackendSettings {
-        let files = self.generated_files().into_iter().filter(|(name, ..)| name != "remote_state");
+        let files = self.generated_files().into_iter().filter(|file| file.name != "remote_state");
         BackendSettings {
             remote_state: self.remote_state(),
-            generated: files.map(|(_, _, contents)| contents.to_partial_string().to_template()).collect(),
+            generated: files.map(|file| file.contents.to_partial_string().to_template()).collect(),
             role: None,
         }
     }

@@ -64,8 +64,7 @@ pub(crate) struct EvalTrace {
     /// The names that `find_in_parent_folders` has not found.
     pub(crate) not_found: BTreeSet<String>,
     pub(crate) dependencies: Vec<DependencyBlock>,
-    /// The references that the runner binds, each with its file and the index of its dependency.
-    pub(crate) bound_by_runner: Vec<(PathBuf, OutputReference, usize)>,
+    pub(crate) bound_by_runner: Vec<BoundReference>,
     /// The environment variables that the unit reads.
     pub(crate) environment: BTreeSet<String>,
     /// The environment variables that have neither a value nor a default.
@@ -85,6 +84,15 @@ pub(crate) struct EvalTrace {
     pub(crate) needs_credentials: bool,
     /// The errors that prevent the unit from running, as pairs of location and message.
     pub(crate) errors: BTreeSet<(String, String)>,
+}
+
+/// A reference to an output that the runner binds.
+#[derive(Debug)]
+pub(crate) struct BoundReference {
+    pub(crate) file: PathBuf,
+    pub(crate) reference: OutputReference,
+    /// The index among the unit's dependencies.
+    pub(crate) dependency: usize,
 }
 
 /// The evaluation state of one file within a configuration.
@@ -205,7 +213,7 @@ pub(crate) fn evaluate(
                 dependency.computed.extend(reference.path.first().cloned());
             }
         } else {
-            trace.bound_by_runner.push((member.file.path.clone(), reference, index));
+            trace.bound_by_runner.push(BoundReference { file: member.file.path.clone(), reference, dependency: index });
         }
     }
 

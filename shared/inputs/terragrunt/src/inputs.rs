@@ -13,6 +13,7 @@ use plangate_bundle::{BundleError, Dialect, Limits};
 use plangate_hcl::eval::{AbstractValue, OriginSet, ValueOrigin};
 use serde_json::Value as Json;
 
+use crate::evaluation::BoundReference;
 use crate::fake_engine::{NULLS_FILE, PlanInvocation};
 use crate::mirror::placeholder;
 use crate::origin::secret_reason;
@@ -219,7 +220,7 @@ fn write(staging: &StagingArea<'_>, name: &str, values: &BTreeMap<String, Json>)
 /// Splits the text of an input at the placeholders.
 fn split_at_placeholders(unit: &TerragruntUnit, text: &str) -> Vec<Piece> {
     let mut pieces = vec![Piece::Text(text.to_owned())];
-    for (index, (_, reference, _)) in unit.trace.bound_by_runner.iter().enumerate() {
+    for (index, BoundReference { reference, .. }) in unit.trace.bound_by_runner.iter().enumerate() {
         let is_nested = reference.is_nested;
         let is_in_template = reference.is_in_template;
         let mark =
@@ -253,7 +254,9 @@ fn record_dependencies(unit: &TerragruntUnit, notes: &mut UnitNotes) -> Result<(
         }
     }
 
-    for dependency in unit.trace.bound_by_runner.iter().filter_map(|(.., index)| unit.trace.dependencies.get(*index)) {
+    for dependency in
+        unit.trace.bound_by_runner.iter().filter_map(|bound| unit.trace.dependencies.get(bound.dependency))
+    {
         if let Some(names) = needed.remove(&dependency.name) {
             notes.dependencies.insert(dependency.name.clone(), unit.describe_dependency(dependency, Some(&names))?);
         }

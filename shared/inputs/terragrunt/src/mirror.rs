@@ -104,8 +104,9 @@ impl<'u> CheckoutMirror<'u> {
             edits.push((block.span.clone(), text.unwrap_or_default()));
         }
 
-        let late = self.unit.trace.bound_by_runner.iter().enumerate().filter(|(_, (path, ..))| *path == file.path);
-        for (index, (_, reference, _)) in late {
+        let late = self.unit.trace.bound_by_runner.iter().enumerate().filter(|(_, bound)| bound.file == file.path);
+        for (index, bound) in late {
+            let reference = &bound.reference;
             let keys =
                 [reference.dependency.as_str(), "outputs"].into_iter().chain(reference.path.iter().map(String::as_str));
             let object = keys.rev().fold(json!(placeholder(index)), |inner, key| json!({ key: inner }));

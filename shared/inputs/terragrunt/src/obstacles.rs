@@ -16,6 +16,15 @@ use crate::unit::{ModuleSource, TerragruntUnit};
 /// The diagnostic code of all Terragrunt-specific obstacles.
 const DIAGNOSTIC_CODE: &str = "terragrunt";
 
+/// A file that Terragrunt generates.
+pub(crate) struct GeneratedFile {
+    /// The name of its block.
+    pub(crate) name: String,
+    /// `None` if it is unknown, or outside the module's directory.
+    pub(crate) path: Option<String>,
+    pub(crate) contents: AbstractValue,
+}
+
 /// Whether a generated file only configures the backend, which the workspace overrides.
 pub(crate) fn is_backend(name: &str, content: &[u8]) -> bool {
     fn has_only(body: &Body, kind: &str) -> bool {
@@ -129,8 +138,7 @@ impl TerragruntUnit {
         if setting.can_be_present() { setting.to_bool() } else { Some(false) }
     }
 
-    /// Returns the block name, the path if it is known, and the content of each file that Terragrunt generates.
-    pub(crate) fn generated_files(&self) -> Vec<(String, Option<String>, AbstractValue)> {
+    pub(crate) fn generated_files(&self) -> Vec<GeneratedFile> {
         let mut blocks = self.configuration.get("generate").fields();
         blocks.retain(|_, block| block.get("disable").to_bool() != Some(true));
 
@@ -151,7 +159,8 @@ impl TerragruntUnit {
         };
         let file = |(name, block): (String, AbstractValue)| {
             let origins = ["path", "comment_prefix"].into_iter().flat_map(|name| block.get(name).all_origins());
-            (name, block.get("path").to_exact_string().filter(is_inside), block.get("contents").with_origins(origins))
+            let path = block.get("path").to_exact_string().filter(is_inside);
+            GeneratedFile { name, path, contents: block.get("contents").with_origins(origins) }
         };
         blocks.into_iter().map(file).collect()
     }
@@ -165,7 +174,7 @@ impl TerragruntUnit {
     }
 
     fn generate_errors(&self) -> Vec<(Remedy, String)> {
-        let check = |(name, path, contents): (String, Option<String>, AbstractValue)| match path {
+        let check = |GeneratedFile { name, path, contents }| match path {
             None => Some((
                 Remedy::Edit,
                 format!(
@@ -247,7 +256,7 @@ impl TerragruntUnit {
 
     fn dependency_error(&self, index: usize, dependency: &DependencyBlock) -> Option<(Remedy, String)> {
         let name = &dependency.name;
-        let is_bound = self.trace.bound_by_runner.iter().any(|(.., bound)| *bound == index);
+        let is_bound = self.trace.bound_by_runner.iter().any(|bound| bound.dependency == index);
         let is_unclear = |name: &&str| {
             dependency.arguments.get(name).can_be_present() && dependency.arguments.get(name).to_bool().is_none()
         };

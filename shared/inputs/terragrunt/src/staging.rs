@@ -14,7 +14,7 @@ use plangate_hcl::eval::ValueOrigin;
 
 use crate::evaluation::normalize_path;
 use crate::mirror::CheckoutMirror;
-use crate::obstacles::is_backend;
+use crate::obstacles::{GeneratedFile, is_backend};
 use crate::origin::secret_reason;
 use crate::unit::{ModuleSource, TerragruntUnit};
 use crate::usage::leading_path;
@@ -84,7 +84,7 @@ impl<'u> StagingArea<'u> {
             excluded: BTreeSet::new(),
         };
 
-        let generated = unit.generated_files().into_iter().filter_map(|(name, path, contents)| {
+        let generated = unit.generated_files().into_iter().filter_map(|GeneratedFile { name, path, contents }| {
             Some((normalize_path(&staging.planned().join(path?)), unit.generated_file_error(&name, &contents)))
         });
         // If two blocks generate the same file, the one with an error wins.

@@ -10,7 +10,7 @@ use crate::output::console::Console;
 use crate::output::interrupt::Interruptible;
 use crate::settings::commands::config::folder_request::FolderRequest;
 use crate::settings::commands::config::plan;
-use crate::settings::commands::config::report::Report;
+use crate::settings::commands::config::report::{Report, Stage};
 use crate::settings::config_folder::ConfigFolder;
 
 /// Makes the documents of a source those of a folder, after a person has seen and confirmed the changes. Interrupted, the same command continues.
@@ -48,7 +48,7 @@ pub(super) fn apply(api: &Api<'_>, console: &Console, args: &ConfigApply) -> Res
     } else {
         let paint = console.paint;
         let new = if args.yes { report.details(&request.folder, paint) } else { report.problems(paint) };
-        console.out(&format!("{new}\n{}", report.summary(true)))?;
+        console.out(&format!("{new}\n{}", report.summary(Stage::Applied)))?;
     }
     Ok(report.exit())
 }
@@ -98,7 +98,11 @@ fn write(
 
 fn is_confirmed(console: &Console, request: &FolderRequest, planned: &Report) -> Result<bool, CliError> {
     // On standard error, because standard output is for the result.
-    console.note(&format!("{}\n{}", planned.details(&request.folder, console.err_paint), planned.summary(false)));
+    console.note(&format!(
+        "{}\n{}",
+        planned.details(&request.folder, console.err_paint),
+        planned.summary(Stage::Planned)
+    ));
     console.ask("Apply these configuration changes?")
 }
 

@@ -6,7 +6,7 @@ use crate::error::CliError;
 use crate::exit::Exit;
 use crate::output::console::Console;
 use crate::settings::commands::config::folder_request::FolderRequest;
-use crate::settings::commands::config::report::Report;
+use crate::settings::commands::config::report::{Report, Stage};
 use crate::settings::config_folder::ConfigFolder;
 
 /// Shows what a folder would change.
@@ -24,7 +24,7 @@ pub(super) fn print(console: &Console, folder: &ConfigFolder, report: &Report) -
     if console.json {
         console.out_json(report)?;
     } else {
-        console.out(&format!("{}\n{}", report.details(folder, console.paint), report.summary(false)))?;
+        console.out(&format!("{}\n{}", report.details(folder, console.paint), report.summary(Stage::Planned)))?;
     }
     Ok(report.exit())
 }

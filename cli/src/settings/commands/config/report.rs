@@ -187,8 +187,9 @@ impl Report {
         text
     }
 
-    /// The numbers of documents, and the next commands. `applied` is true after an apply, and false for a plan.
-    pub(super) fn summary(&self, applied: bool) -> String {
+    /// The numbers of documents, and the next commands.
+    pub(super) fn summary(&self, stage: Stage) -> String {
+        let applied = stage == Stage::Applied;
         if !self.problems.is_empty() {
             let written = if self.done() == 0 { "nothing is written".to_owned() } else { self.next_step() };
             return format!("{}; {written}\n", count(self.problems.len() as u64, "problem"));
@@ -224,6 +225,13 @@ impl Report {
         });
         changes.collect()
     }
+}
+
+/// Whether a report is that of a plan or of an apply.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Stage {
+    Planned,
+    Applied,
 }
 
 /// A document that changes, with its place in the folder.

@@ -40,6 +40,14 @@ pub(crate) enum Access {
 /// A file and a line.
 pub(crate) type Place = (String, usize);
 
+/// A block that is not known to have no instance.
+pub(crate) struct ActiveBlock<'a> {
+    /// The address of its module, as a prefix.
+    pub(crate) prefix: String,
+    pub(crate) file: &'a str,
+    pub(crate) block: &'a Block,
+}
+
 #[derive(Default)]
 pub(crate) struct Analysis {
     pub(crate) modules: Vec<Instance>,
@@ -201,13 +209,14 @@ impl Analysis {
         active
     }
 
-    /// The blocks that are not known to have no instance, each with the prefix of its address and its file.
-    pub(crate) fn active_blocks(&self) -> Vec<(String, &str, &Block)> {
+    pub(crate) fn active_blocks(&self) -> Vec<ActiveBlock<'_>> {
         let mut active = Vec::new();
         for (number, (prefix, config)) in self.active_modules() {
             for one in config.definitions().filter(|one| !self.switched_off.contains(&(number, one.name().to_owned())))
             {
-                active.extend(one.parts().map(|(file, block)| (prefix.clone(), file.path.as_str(), block)));
+                for (file, block) in one.parts() {
+                    active.push(ActiveBlock { prefix: prefix.clone(), file: &file.path, block });
+                }
             }
         }
         active

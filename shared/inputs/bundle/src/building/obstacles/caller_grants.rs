@@ -3,6 +3,7 @@
 use plangate_hcl::{Block, Expression};
 use plangate_plan::document::CALLER_SOURCE;
 
+use crate::analysis::reads::ActiveBlock;
 use crate::building::obstacles::Obstacle;
 use crate::configuration::flows::{FlowGraph, values_of};
 
@@ -13,19 +14,22 @@ const MANUAL: &str = "docs/reference/access-findings.md#permissions-granted-to-t
 const GRANTING_WORDS: [&str; 9] =
     ["access", "admin", "data", "grant", "identifier", "permission", "polic", "principal", "role"];
 
-/// `blocks` have the prefix of their module and their file, and are those of `graph`.
-pub(super) fn find(graph: &FlowGraph<'_>, blocks: &[(String, &str, &Block)]) -> Vec<Obstacle> {
+/// `blocks` are those of `graph`.
+pub(super) fn find(graph: &FlowGraph<'_>, blocks: &[ActiveBlock<'_>]) -> Vec<Obstacle> {
     let mut found = Vec::new();
     // Its own arguments tell more than its files, which read the caller in any case.
     let mut eks_modules = Vec::new();
-    for (prefix, file, block) in blocks.iter().filter(|(_, _, block)| is_eks_module(block)) {
+    for ActiveBlock { prefix, file, block } in blocks.iter().filter(|one| is_eks_module(one.block)) {
         let address = format!("{prefix}module.{}", block.labels.concat());
         found.extend(edit_of_eks(block).map(|edit| to_obstacle(&address, &edit, file, block)));
         eks_modules.push(address + ".");
     }
 
-    let reads_caller = blocks.iter().any(|(_, _, block)| block.label() == Some(CALLER_SOURCE));
-    for (prefix, file, block) in blocks.iter().filter(|(_, _, block)| reads_caller && block.kind == "resource") {
+    let reads_caller = blocks.iter().any(|one| one.block.label() == Some(CALLER_SOURCE));
+    if !reads_caller {
+        return found;
+    }
+    for ActiveBlock { prefix, file, block } in blocks.iter().filter(|one| one.block.kind == "resource") {
         let grants = |name: &str| GRANTING_WORDS.iter().any(|word| name.contains(word));
         let own = block.body.attributes.iter().filter(|one| grants(&one.key)).map(|one| &one.value);
         let inner = block.body.blocks.iter().filter(|one| grants(one.label().unwrap_or(&one.kind)));

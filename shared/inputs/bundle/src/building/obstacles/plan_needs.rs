@@ -8,7 +8,7 @@ use plangate_catalog::plan_needs::{FrozenKind, FrozenValue, PlanNeed};
 use plangate_hcl::{Block, Body, ConfigFile, Expression, ModuleConfig};
 use plangate_plan::address::type_of_address;
 
-use crate::analysis::reads::Analysis;
+use crate::analysis::reads::{ActiveBlock, Analysis};
 use crate::building::obstacles::{Obstacle, caller_grants, provider_of};
 use crate::configuration::flows::FlowGraph;
 use crate::content::names::printable;
@@ -22,7 +22,7 @@ const PRIVATE_REGISTRY: &str = "if this registry needs a token, add it to the wo
 pub(super) fn find(analysis: Option<&Analysis>, further: &[(String, Body)]) -> Vec<Obstacle> {
     let mut blocks = analysis.map(Analysis::active_blocks).unwrap_or_default();
     for (file, body) in further {
-        blocks.extend(body.blocks.iter().map(|block| (String::new(), file.as_str(), block)));
+        blocks.extend(body.blocks.iter().map(|block| ActiveBlock { prefix: String::new(), file, block }));
     }
 
     let own = analysis.and_then(|analysis| analysis.modules.first()).into_iter().flat_map(|root| root.config.files());
@@ -33,7 +33,7 @@ pub(super) fn find(analysis: Option<&Analysis>, further: &[(String, Body)]) -> V
 
     let mut found = Vec::new();
     let mut data_sources = BTreeMap::new();
-    for (prefix, file, block) in &blocks {
+    for ActiveBlock { prefix, file, block } in &blocks {
         found.extend(of_block(&graph, prefix, file, block));
         if block.kind == "data" {
             data_sources.insert(format!("{prefix}data.{}", block.labels.join(".")), format!("{file}:{}", block.line));
