@@ -51,9 +51,10 @@ pub fn without(keyword: &'static str) -> impl FnMut(&mut Schema) {
 pub fn without_nulls(schema: &mut Schema) {
     let required = schema.get("required").and_then(Value::as_array).cloned().unwrap_or_default();
     for (name, field) in schema.get_mut("properties").and_then(Value::as_object_mut).into_iter().flatten() {
-        let Some(field) = field.as_object_mut().filter(|_| !required.iter().any(|other| other == name)) else {
+        if required.iter().any(|other| other == name) {
             continue;
-        };
+        }
+        let Some(field) = field.as_object_mut() else { continue };
         let [types, choices] = ["type", "anyOf"].map(|keyword| field.get(keyword).and_then(Value::as_array).cloned());
         match (types.as_deref(), choices.as_deref()) {
             (Some([only, null]), _) if null == "null" => drop(field.insert("type".to_owned(), only.clone())),

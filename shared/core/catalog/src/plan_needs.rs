@@ -160,7 +160,7 @@ impl PlanNeeds {
 
     /// What a resource or a data source of this type reads of the account's data.
     pub fn data_kind(&self, kind: &str) -> Option<DataKind> {
-        self.needs.iter().find_map(|need| need.reads.filter(|_| need.types.iter().any(|one| one == kind)))
+        self.needs.iter().find(|need| need.reads.is_some() && need.types.iter().any(|one| one == kind))?.reads
     }
 
     /// Whether `plan_reads` decides on this action.

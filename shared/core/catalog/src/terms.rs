@@ -159,7 +159,8 @@ impl Term {
 impl ValuePath {
     /// The attribute of the resource in which it starts, if `each` has the blocks that are judged.
     pub fn attribute<'p>(&'p self, each: Option<&'p Self>) -> &'p str {
-        each.filter(|_| !self.is_from_top).unwrap_or(self).names.first().map_or("", String::as_str)
+        let path = if self.is_from_top { self } else { each.unwrap_or(self) };
+        path.names.first().map_or("", String::as_str)
     }
 }
 

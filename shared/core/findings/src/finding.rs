@@ -36,7 +36,7 @@ impl Finding {
 
     /// Returns the address, unless the finding is about a deposed object.
     pub fn address_in_use(&self) -> Option<&str> {
-        self.address.as_deref().filter(|_| self.deposed.is_none())
+        if self.deposed.is_none() { self.address.as_deref() } else { None }
     }
 
     /// Whether it says what will break: a need, a constraint or a reference of the catalog, or a partial loss of access.

@@ -175,7 +175,10 @@ pub trait Subject<'v>: Sized {
                 let is_there = |path: &&ValuePath| {
                     path.hops.is_empty() && *self.start(path).get(path.attribute(None)) != Value::Null
                 };
-                any(others.iter().map(relates)).filter(|_| !others.is_empty() || term.paths().iter().all(is_there))
+                if others.is_empty() && !term.paths().iter().all(is_there) {
+                    return None;
+                }
+                any(others.iter().map(relates))
             }
             Test::Fault(Fault::Cron) => Some(schedules::is_refused(value.word()?)),
             Test::Fault(Fault::CronOptionalYear) => Some(schedules::is_refused(&schedules::with_year(value.word()?))),

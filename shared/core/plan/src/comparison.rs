@@ -254,7 +254,10 @@ fn invocations<'p, 'd>(plan: &'p PlanDocument<'d>) -> BTreeMap<[Option<&'p str>;
 
 /// Where a moved or imported object comes from.
 fn relocation(row: &Row<'_>) -> Option<(Option<String>, Option<[String; 2]>)> {
-    let details = row.details.as_ref().filter(|_| row.is_relocated())?;
+    if !row.is_relocated() {
+        return None;
+    }
+    let details = row.details.as_ref()?;
     let import = details.import.as_ref().map(|import| [&import.id, &import.identity].map(|id| side(id).to_json()));
     Some((details.previous.as_deref().map(str::to_owned), import))
 }

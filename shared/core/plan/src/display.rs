@@ -33,7 +33,7 @@ pub fn rows(value: &Value<'_>) -> Vec<String> {
 fn write_rows(rows: &mut Vec<String>, depth: usize, key: String, value: &Value<'_>) {
     let indent = "  ".repeat(depth);
     let fits = room_after(value, WIDTH.saturating_sub(indent.len() + key.len())).is_some();
-    if let Some(document) = value.text().filter(|_| !fits).and_then(Value::of_document) {
+    if !fits && let Some(document) = value.text().and_then(Value::of_document) {
         return write_rows(rows, depth, format!("{key}JSON "), &document);
     }
     match value {

@@ -379,8 +379,11 @@ impl<'a> PlanDocument<'a> {
 
     /// The ARNs under which the plan was made, as far as the configuration has asked for them.
     pub fn callers(&self) -> Vec<String> {
+        if !self.facts.sources.contains_key(CALLER_SOURCE) {
+            return Vec::new();
+        }
         let callers = self.sources.stored.iter().filter(|object| object.kind == CALLER_SOURCE);
-        callers.filter(|_| self.facts.sources.contains_key(CALLER_SOURCE)).filter_map(StoredObject::arn).collect()
+        callers.filter_map(StoredObject::arn).collect()
     }
 
     /// The one account of the callers and the existing resources, for commands that know no workspace.

@@ -74,7 +74,7 @@ impl<'a> State<'a> {
 
     /// Returns the lineage and the serial number, unless the file is damaged or lacks one.
     pub fn identity(&self) -> Option<(&str, u64)> {
-        self.lineage.as_deref().zip(self.serial).filter(|_| self.error_offset.is_none())
+        if self.error_offset.is_none() { self.lineage.as_deref().zip(self.serial) } else { None }
     }
 
     fn read_field(&mut self, reader: &mut Reader<'a>, key: Cow<'a, str>) -> ReadResult<()> {
@@ -154,7 +154,7 @@ impl<'a> State<'a> {
 impl<'a> StateObject<'a> {
     /// Returns the name, if this is an output.
     pub fn output_name(&self) -> Option<&str> {
-        self.address.strip_prefix("output.").filter(|_| self.kind.is_empty())
+        if self.kind.is_empty() { self.address.strip_prefix("output.") } else { None }
     }
 
     /// Parses the attributes as they are stored: a dynamically typed value is wrapped together with its type.

@@ -41,11 +41,15 @@ pub fn read(text: &str) -> Yaml<'_> {
     };
 
     for event in Parser::new_from_str(text.trim_start_matches('\u{feff}')) {
-        let Some((event, span)) = event.ok().filter(|_| builder.open.len() < MAX_DEPTH) else {
-            builder.yaml.is_complete = false;
-            break;
-        };
-        builder.take(event, span.start.line() < span.end.line());
+        match event {
+            Ok((event, span)) if builder.open.len() < MAX_DEPTH => {
+                builder.take(event, span.start.line() < span.end.line())
+            }
+            _ => {
+                builder.yaml.is_complete = false;
+                break;
+            }
+        }
     }
     while !builder.open.is_empty() {
         builder.close();

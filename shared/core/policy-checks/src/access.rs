@@ -136,7 +136,10 @@ pub(super) fn check<'m, 'd>(
         if granted.iter().any(|name| is_about_who(name) && caller_grants.is_one(row, diff, name, &budget)) {
             to_caller.push(row);
         }
-        found.retain(|_| is_denied);
+        // Not earlier: the grants to the plan role depend on what was found, whatever the policy allows.
+        if !is_denied {
+            found.clear();
+        }
         found.extend(granted.into_iter().map(|name| (FindingCode::PlanRoleGranted, Some(name))));
         findings.extend(found.into_iter().map(|(reason, attribute)| {
             let finding = Finding::about(reason, row.object());

@@ -32,10 +32,11 @@ impl ExceededLimit {
         let actions = Vec::from_iter(plan.resources.iter().map(|resource| &resource.actions));
         let [most, fewest] = [true, false].map(|redacted_values_stay| {
             let is_tag_update = |resource: &&_| shows_only_changed_tags(resource, redacted_values_stay);
-            let tag_updates = plan.resources.iter().filter(|_| limits.count_tag_updates_once).filter(is_tag_update);
-            Self::find(&actions, tag_updates.count(), limits)
+            let tag_updates =
+                if limits.count_tag_updates_once { plan.resources.iter().filter(is_tag_update).count() } else { 0 };
+            Self::find(&actions, tag_updates, limits)
         });
-        most.filter(|_| most == fewest)
+        if most == fewest { most } else { None }
     }
 
     fn find(actions: &[&Actions], tag_updates: usize, limits: Limits) -> Option<Self> {

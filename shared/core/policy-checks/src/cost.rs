@@ -84,7 +84,9 @@ fn estimate_with_gaps(workspace: Workspace<'_, '_>, prices: &Prices) -> (CostEst
 
             let has_amount = effect.monthly != Usd::ZERO;
             estimate.is_notable |= effect.is_costly && effect.gap.is_some();
-            estimate.left_out.extend(effect.left_out.filter(|_| has_amount).map(str::to_owned));
+            if has_amount {
+                estimate.left_out.extend(effect.left_out.map(str::to_owned));
+            }
             estimate.add(CostItem {
                 address: workspace.displayed(object),
                 monthly_usd: has_amount.then_some(effect.monthly),
@@ -198,8 +200,8 @@ impl<'m, 'd> Estimator<'_, 'm, 'd> {
     fn values_after(&self, object: &Object<'m, 'd>, rule: &PriceRule) -> Value<'m> {
         let mut values = self.workspace.values(object, Side::After).clone();
         let former = self.workspace.values(object, Side::Before);
-        let outdated = match rule.alternatives.as_ref().filter(|_| object.exists(Side::Before)) {
-            Some([one, other]) => {
+        let outdated = match &rule.alternatives {
+            Some([one, other]) if object.exists(Side::Before) => {
                 let changed = object.changed_attributes();
                 let changes = |names: &[String]| names.iter().any(|name| changed.contains(name));
                 match (changes(one), changes(other)) {
@@ -208,7 +210,7 @@ impl<'m, 'd> Estimator<'_, 'm, 'd> {
                     _ => &[],
                 }
             }
-            None => &[],
+            _ => &[],
         };
 
         let changed = former.has_redacted().then(|| object.changed_attributes());

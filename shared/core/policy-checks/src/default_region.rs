@@ -23,8 +23,8 @@ pub(crate) fn check(document: &PlanDocument<'_>, findings: &mut Vec<Finding>) {
         |provider: &&String| aws.configured.get(*provider).is_none_or(|(_, region)| *region == Setting::Workspace);
 
     let created = rows.iter().filter(|row| row.actions.creates());
-    let providers =
-        created.filter_map(|row| provider_of(row).filter(sets_no_region).filter(|_| is_created_in(row, default)));
+    let providers = created
+        .filter_map(|row| provider_of(row).filter(|provider| sets_no_region(provider) && is_created_in(row, default)));
 
     for provider in BTreeSet::from_iter(providers) {
         // Provider 5 does not find its resources in the wrong region, and reports them as deleted.

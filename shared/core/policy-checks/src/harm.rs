@@ -169,7 +169,9 @@ fn harms(change: Change<'_>, entries: &Entries, budget: &StepBudget) -> Vec<Harm
         // A new object loses nothing, but a new setting of an existing object can do harm.
         Actions::Create if !entries.is_setting => {}
         _ => {
-            search.found.extend(whole(Direction::Created).filter(|_| *actions != Actions::Update));
+            if *actions != Actions::Update {
+                search.found.extend(whole(Direction::Created));
+            }
             search.fields(&[], before, after);
         }
     }
@@ -285,8 +287,9 @@ impl Search<'_> {
         if !direction::reads_unseen(&entry.change)
             && [before, after].into_iter().any(|side| is_plain(side) && side.has_unseen())
         {
-            let can_lose = direction::can_lose(&entry.change, before, after);
-            self.found.extend(Harm::new(entry, self.change, path, None).filter(|_| can_lose));
+            if direction::can_lose(&entry.change, before, after) {
+                self.found.extend(Harm::new(entry, self.change, path, None));
+            }
             return true;
         }
 

@@ -237,8 +237,13 @@ impl PredictedPlan {
 
         let places = BTreeSet::from_iter(concealed.iter().map(|one| place(plan.projection, one)));
         let excerpt = projection.excerpt(|address, name| places.contains(&(address.to_owned(), name.to_owned())));
-        let excerpt = excerpt.filter(|_| projection.addresses() == plan.projection.addresses());
-        let Some(listed) = excerpt.and_then(|excerpt| ListedTexts::new(&excerpt, Some(view))) else {
+        let listed = match excerpt {
+            Some(excerpt) if projection.addresses() == plan.projection.addresses() => {
+                ListedTexts::new(&excerpt, Some(view))
+            }
+            _ => None,
+        };
+        let Some(listed) = listed else {
             return (&secret | &public, BTreeSet::new());
         };
         if listed.expected.len() > MAX_EXPECTED_BYTES {

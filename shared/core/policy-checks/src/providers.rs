@@ -49,7 +49,10 @@ pub fn targets_without(
             Setting::Known(arn) => account_of(arn).map_or(Setting::Unknown, known),
             Setting::Unknown => Setting::Unknown,
         };
-        let region = aws.default_region.as_ref().filter(|_| *region == Setting::Workspace).unwrap_or(region);
+        let region = match (region, &aws.default_region) {
+            (Setting::Workspace, Some(default)) => default,
+            _ => region,
+        };
         ProviderTarget { provider: provider.to_owned(), account, role, region: public(region) }
     };
     let recorded = aws.configured.iter().filter(|(name, _)| name.len() <= RECORDED.1).take(RECORDED.0);

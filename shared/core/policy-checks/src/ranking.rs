@@ -23,9 +23,11 @@ pub(crate) fn ranks<'r>(
             Some(FindingCode::DriftPresent | FindingCode::ResourceNotFound)
         );
         // One finding is enough to show a consequence.
-        let effect =
-            consequences.remove(&(subject, is_drift)).filter(|_| finding.detail() != Some(Detail::AccessStays));
-        let of_hidden = hidden.severity_of_drift(subject.0).filter(|_| is_drift);
+        let effect = match consequences.remove(&(subject, is_drift)) {
+            Some(severity) if finding.detail() != Some(Detail::AccessStays) => Some(severity),
+            _ => None,
+        };
+        let of_hidden = if is_drift { hidden.severity_of_drift(subject.0) } else { None };
         effect.into_iter().chain(of_hidden).map(|severity| (severity.sort_key(), 0)).fold(own, Ord::min)
     });
     ranks.collect()

@@ -61,16 +61,19 @@ pub(crate) fn is_proven_to_fit(document: &PlanDocument<'_>, row: &Row<'_>, path:
 
 /// Whether `reference` identifies its own resource when a resource of the type `user` has it at `path`.
 pub(crate) fn fits(user: &str, path: &str, reference: &Reference) -> bool {
-    let Some(kind) = type_of_address(&reference.address).filter(|_| is_managed(&reference.address)) else {
+    let Some(kind) = type_of_address(&reference.address) else { return false };
+    if !is_managed(&reference.address) {
         return false;
-    };
+    }
     let (kind, user) = (canonical(kind), canonical(user));
     let (provider, object) = kind.split_once('_').unwrap_or_default();
     let attribute = reference.attribute.as_str();
     let expected = expected_object(path);
 
     // A VPC comes with its default route table, security group and network ACL.
-    if let Some(default) = attribute.strip_prefix("default_").filter(|_| kind == "aws_vpc") {
+    if kind == "aws_vpc"
+        && let Some(default) = attribute.strip_prefix("default_")
+    {
         return ends_with_words(expected, expected_object(default));
     }
 
@@ -101,7 +104,7 @@ pub(crate) fn fits(user: &str, path: &str, reference: &Reference) -> bool {
 fn expected_object(path: &str) -> &str {
     let mut names = path.rsplit('.').filter_map(|step| step.split('[').next());
     let name = names.find(|name| !matches!(*name, "arn" | "id" | "name")).unwrap_or_default();
-    let name = name.strip_suffix('s').filter(|_| !name.ends_with("bus")).unwrap_or(name);
+    let name = if name.ends_with("bus") { name } else { name.strip_suffix('s').unwrap_or(name) };
     ["_arn", "_id", "_identifier", "_name", "_url"].iter().find_map(|end| name.strip_suffix(end)).unwrap_or(name)
 }
 

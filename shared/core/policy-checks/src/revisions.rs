@@ -52,7 +52,10 @@ pub(super) fn moved_to_next_version<'m, 'd>(document: &'m PlanDocument<'d>) -> V
         let Referred::One(next) = document.sole_references()?.0.get(row.address.as_ref())?.get("qualifier")? else {
             return None;
         };
-        let function = functions.get(next.address.as_str()).filter(|_| next.attribute == "version")?.change().before?;
+        if next.attribute != "version" {
+            return None;
+        }
+        let function = functions.get(next.address.as_str())?.change().before?;
         let before = row.change().before?;
         let is_own =
             ["function_name", "arn"].iter().any(|name| function.get(name).text() == before.get("function_name").text());

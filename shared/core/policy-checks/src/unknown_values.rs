@@ -77,15 +77,17 @@ impl UnknownValues {
 
                 let location =
                     AttributeLocation { address: resource.address.to_string(), path: attribute.path.clone() };
-                match definition.filter(|_| !blocking.have(&attribute.path)) {
-                    None => values.others.push(location),
-                    Some(Definition { kind, .. }) => values.unreviewable.push(UnreviewableValue {
-                        location,
-                        kind,
-                        dependencies: changes.dependencies(resource, attribute),
-                        needs_configuration: kind == DefinitionKind::Policy
-                            && attribute.origin.as_ref().is_some_and(|origin| origin.proof == Proof::NotSought),
-                    }),
+                match definition {
+                    Some(Definition { kind, .. }) if !blocking.have(&attribute.path) => {
+                        values.unreviewable.push(UnreviewableValue {
+                            location,
+                            kind,
+                            dependencies: changes.dependencies(resource, attribute),
+                            needs_configuration: kind == DefinitionKind::Policy
+                                && attribute.origin.as_ref().is_some_and(|origin| origin.proof == Proof::NotSought),
+                        })
+                    }
+                    _ => values.others.push(location),
                 }
             }
         }

@@ -62,21 +62,28 @@ impl PlanUsage {
     /// Returns nothing if the policy allows harmful changes.
     pub fn new(document: &PlanDocument<'_>, projection: &RedactedPlan, policy: &Policy, account: Option<&str>) -> Self {
         let mut usage = Self { account: account.map(str::to_owned), ..Self::default() };
-        let Some(redactions) = policy.withhold().ok().filter(|_| policy.deny_harm) else { return usage };
+        if !policy.deny_harm {
+            return usage;
+        }
+        let Ok(redactions) = policy.withhold() else { return usage };
         let excerpts = Excerpts::new(document, &redactions, projection.secrets());
         let disabled = harm::disabled_objects(document, policy, &redactions);
 
         for row in &document.planned().rows {
             let excerpt = excerpts.row(row, |_| true);
             let address = projection.addresses().displayed(&row.address).to_owned();
-            usage.managed.extend(identity(&excerpt).filter(|_| !row.is_deposed()));
+            if !row.is_deposed() {
+                usage.managed.extend(identity(&excerpt));
+            }
             let can_be_used =
                 !plangate_catalog::is_disposable(&row.kind) && !plangate_catalog::has_foreign_arn(&row.kind);
             if (row.actions.destroys() && can_be_used) || disabled.contains(&row.object()) {
                 usage.names.add(usage.removed.len(), &row.kind, &excerpt.attributes);
                 usage.removed.push((address.clone(), row.object().1.map(str::to_owned), identity(&excerpt)));
             }
-            usage.mentions.extend(remains(row).then(|| (address, Mentions::new(&excerpt.attributes))));
+            if remains(row) {
+                usage.mentions.push((address, Mentions::new(&excerpt.attributes)));
+            }
         }
         usage
     }

@@ -46,7 +46,10 @@ fn missing_reason(policy: &Policy, selector: Selector<'_>, reason: FindingCode) 
             "has `types` or `addresses` for `{name}`, but that finding is about the whole plan: give it an entry of its own"
         ));
     }
-    let setting = reason.setting().filter(|_| !is_reported(policy, selector, reason))?;
+    let setting = reason.setting()?;
+    if is_reported(policy, selector, reason) {
+        return None;
+    }
     Some(format!("lists `{name}`, which can never match, because the policy's `{setting}` turns that finding off"))
 }
 

@@ -93,7 +93,8 @@ mod tests {
                     "reassembly.toggles[0].types",
                     "allowed_types",
                 ];
-                let expected = Vec::from_iter(lists.iter().filter(|_| is_useless).map(|list| format!("{list}[1]")));
+                let expected =
+                    if is_useless { lists.iter().map(|list| format!("{list}[1]")).collect() } else { Vec::new() };
                 assert_eq!(fields, expected, "{pattern}");
             }
         }

@@ -48,7 +48,10 @@ pub fn fingerprints(sources: Sources<'_>, policy: &RedactionPolicy, places: &[(&
         let mut seen = BTreeSet::new();
         while let Some(thing) = walk.open.pop() {
             if seen.insert(thing.clone()) {
-                walk.add_thing(&thing).filter(|()| seen.len() <= MAX_THINGS)?;
+                walk.add_thing(&thing)?;
+                if seen.len() > MAX_THINGS {
+                    return None;
+                }
             }
         }
         Some(Digest::of(walk.text.as_bytes()))
@@ -184,7 +187,10 @@ impl<'p> Walk<'_, 'p> {
                 template.visit(&mut |part| {
                     has_only_pure_calls &= !matches!(part, Expression::Call(call) if !is_pure(&call.name))
                 });
-                self.add_syntax(&template).filter(|()| has_only_pure_calls)?;
+                self.add_syntax(&template)?;
+                if !has_only_pure_calls {
+                    return None;
+                }
             }
             Expression::Call(call) if !is_pure(&call.name) || call.name == "sensitive" => return None,
             Expression::Traversal(start, keys, _) if matches!(**start, Expression::Variable(_)) => {
@@ -211,7 +217,8 @@ impl<'p> Walk<'_, 'p> {
         let position = name.matches('.').count() + usize::from(self.definition(module, &name)?.is_repeated());
         let attribute = keys.get(position).and_then(|key| key.as_ref()?.as_str());
         let has_attributes = !name.starts_with("local.") && !name.starts_with("var.");
-        self.open.push((module.to_owned(), name, attribute.filter(|_| has_attributes).unwrap_or_default().to_owned()));
+        let attribute = if has_attributes { attribute.unwrap_or_default() } else { "" };
+        self.open.push((module.to_owned(), name, attribute.to_owned()));
         Some(())
     }
 }

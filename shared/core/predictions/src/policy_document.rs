@@ -77,7 +77,10 @@ impl Document {
 
     /// A source or override document. The provider ignores the case of keys and drops unknown ones, so only exact keys are read.
     fn parse(source: &str) -> Option<Self> {
-        let document = Value::of_document(source).filter(|_| source.len() <= MAX_BYTES)?;
+        if source.len() > MAX_BYTES {
+            return None;
+        }
+        let document = Value::of_document(source)?;
         check_keys(&document, &["Id", "Statement", "Version"])?;
         let statements = match document.get("Statement") {
             Value::Null => &[],

@@ -65,8 +65,10 @@ fn wanted_attributes<'p>(
     let mut answers = HashMap::new();
     let mut wanted = Vec::new();
     for row in plan.planned().rows.iter().filter(|row| !row.is_deposed()) {
-        let changes = row.actions.creates() || row.actions == Actions::Update;
-        for (name, unknown) in row.unknown().keys().iter().filter(|_| changes) {
+        if !row.actions.creates() && row.actions != Actions::Update {
+            continue;
+        }
+        for (name, unknown) in row.unknown().keys() {
             let is_read = marked_paths(unknown, vec![name])
                 .into_iter()
                 .any(|path| *answers.entry((&row.kind, path)).or_insert_with_key(|(kind, path)| is_judged(kind, path)));

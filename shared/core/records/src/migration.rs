@@ -265,11 +265,11 @@ impl MigrationRecord {
     pub fn record_apply(&mut self, apply: FinishedApply) {
         // The engine rewrites a state also without changes.
         let is_still_copy = !apply.has_changes && apply.before.is_some_and(|before| self.replaceable.contains(&before));
-        self.replaceable = Vec::from_iter(apply.after.or(apply.before).filter(|_| is_still_copy));
+        self.replaceable = if is_still_copy { apply.after.or(apply.before).into_iter().collect() } else { Vec::new() };
         self.has_changes |= apply.has_changes;
 
         if self.is(MigrationStatus::Adopted) && self.permit_apply(apply.before).is_ok() {
-            self.expected = apply.after.filter(|_| !apply.is_complete);
+            self.expected = if apply.is_complete { None } else { apply.after };
             if apply.is_complete {
                 self.status = Some(MigrationStatus::Verified);
                 self.by_hand = false;

@@ -618,7 +618,7 @@ impl Run {
     pub fn applied_state(&self) -> Option<&StateIdentity> {
         let reason = self.failure.as_ref().map(|failure| failure.reason);
         let was_refused = matches!(reason, Some(FailureReason::ApprovalRevoked | FailureReason::ApplyNotStarted));
-        self.apply.as_ref()?.state_after.as_ref().filter(|_| !was_refused)
+        if was_refused { None } else { self.apply.as_ref()?.state_after.as_ref() }
     }
 
     /// The name of the workspace, or its id while the run has not begun.
@@ -751,7 +751,7 @@ impl Run {
             Kind::PlanOnly => self.pull_request_id().is_some() && self.checked_run().is_none(),
             Kind::Applicable => !self.has_merged_plan() && self.kept_run().is_none(),
         };
-        spec.warning_model.as_ref().filter(|_| eligible && is_early && !spec.shadow_review)
+        if eligible && is_early && !spec.shadow_review { spec.warning_model.as_ref() } else { None }
     }
 
     /// Whether the run waits for a decision, and the last quarter of the time for that has begun.

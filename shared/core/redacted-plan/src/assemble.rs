@@ -177,7 +177,9 @@ impl<'s> Assembler<'s> {
                 omit_in_attributes(&self.resource(planned, &planned_change).attributes, &mut omitter);
                 omitter.keep_changed(planned_change.before.as_ref(), planned_change.after.as_ref());
             }
-            if let Some(deleted) = change.before.as_ref().filter(|_| row.actions == Actions::Delete) {
+            if row.actions == Actions::Delete
+                && let Some(deleted) = &change.before
+            {
                 IDENTIFYING_ATTRIBUTES.iter().for_each(|name| omitter.keep_changed(deleted.field(name), None));
             }
             if omits {

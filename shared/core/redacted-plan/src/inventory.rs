@@ -56,7 +56,9 @@ impl Excerpts<'_, '_> {
         for object in instances() {
             let attributes = self.visible_attributes(object, &has_secret);
             add_used(&attributes, |one| one.before.as_ref(), account, &mut inventory.uses);
-            if let Some(address) = redact_address(&object.address, secrets).filter(|_| object.is_managed) {
+            if object.is_managed
+                && let Some(address) = redact_address(&object.address, secrets)
+            {
                 names.add(managed.len(), &object.kind, &attributes);
                 inventory.resources.push(PublishedResource {
                     address,

@@ -124,9 +124,13 @@ fn split<'d>(
 fn to_outline(sides: [Side<'_, '_>; 2], path: &str, omitter: &mut Omitter<'_>) -> Outline {
     // Placeholders go into the script of user data, so its other side is decoded too.
     let in_outline = |(value, shown): (&Value<'_>, &Value<'_>)| {
-        let script = value.text().filter(|_| value == shown).and_then(|text| decode_user_data(path, text));
-        let script = script.map(|script| Value::String(script.into()));
-        script.or_else(|| owned(shown)).unwrap_or_else(|| Value::String(shown.to_json().into()))
+        if let Some(text) = value.text()
+            && value == shown
+            && let Some(script) = decode_user_data(path, text)
+        {
+            return Value::String(script.into());
+        }
+        owned(shown).unwrap_or_else(|| Value::String(shown.to_json().into()))
     };
     let [before, after] = sides.map(|side| side.map(in_outline));
     let outline = Outline { before, after };

@@ -24,8 +24,11 @@ pub fn from_plan(plan: &PlanDocument<'_>, view: &RedactedPlanView<'_>) -> Option
         let expressions = LazyCell::new(|| source().and_then(|json| Value::of_document(json)).unwrap_or(Value::Null));
         for attribute in &resource.attributes {
             if let Some(Shown::Known(value)) = &attribute.after {
-                let named = value.texts().filter_map(account_of);
-                accounts.extend(named.filter(|_| refers_only_to_resources(expressions.get(&attribute.path))));
+                // Only an attribute with an ARN is worth parsing the expressions.
+                let mut named = value.texts().filter_map(account_of).peekable();
+                if named.peek().is_some() && refers_only_to_resources(expressions.get(&attribute.path)) {
+                    accounts.extend(named);
+                }
             }
         }
     }

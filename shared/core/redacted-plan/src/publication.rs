@@ -14,7 +14,10 @@ const REDACTED_KEY: &str = "[\"(sensitive)\"]";
 
 /// Returns the outputs of a state, and its addresses in the engine's order. Returns `None` if the state cannot be read.
 pub fn redact_state(state: &State<'_>, search: &SecretSearch) -> Option<(Outputs, Vec<String>)> {
-    let lineage = state.lineage.as_ref().filter(|_| state.is_complete())?;
+    if !state.is_complete() {
+        return None;
+    }
+    let lineage = state.lineage.as_ref()?;
     let mut outputs = Outputs { salt: Digest::of(lineage.as_bytes()).hex(), ..Outputs::default() };
 
     let mut public = Vec::new();
@@ -62,15 +65,12 @@ pub(super) fn redact_address(address: &str, search: &SecretSearch) -> Option<Str
     let has_secret = Value::of_document(key).is_some_and(|key| key.texts().any(|text| search.is_in(text)));
     let key = &if has_secret { REDACTED_KEY.to_owned() } else { as_in_plans(key) };
     // The module path is searched as one text, so everything from its first key on is redacted.
-    Some(
-        match module
-            .split_once("[\"")
-            .filter(|_| search.is_in(module) || DisplayedAddresses::new([module].into_iter(), search).has_hidden())
-        {
-            Some((first, _)) => [first, REDACTED_KEY, resource, key].concat(),
-            None => [module, resource, key].concat(),
-        },
-    )
+    if let Some((first, _)) = module.split_once("[\"")
+        && (search.is_in(module) || DisplayedAddresses::new([module].into_iter(), search).has_hidden())
+    {
+        return Some([first, REDACTED_KEY, resource, key].concat());
+    }
+    Some([module, resource, key].concat())
 }
 
 /// A state has an instance key as JSON, with `<` escaped. An address in a plan has it as a string of HCL.

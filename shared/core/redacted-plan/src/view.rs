@@ -137,7 +137,10 @@ impl<'a> RedactedPlanView<'a> {
         })?;
 
         reader.end()?;
-        view.counts = counts.filter(|_| view.format > 0).ok_or_else(|| reader.error("a field is missing"))?;
+        view.counts = match counts {
+            Some(counts) if view.format > 0 => counts,
+            _ => return Err(reader.error("a field is missing").into()),
+        };
         if view.counts != count(view.resources.iter().map(|resource| &resource.actions)) {
             return Err(ViewError { problem: "counts that do not add up", offset: 0 });
         }
@@ -176,7 +179,9 @@ impl<'a> RedactedPlanView<'a> {
     pub fn drop_generated_values(&mut self) {
         for resource in self.resources.iter_mut().chain(&mut self.plan.drift) {
             resource.attributes.retain(|one| !is_generated(&resource.kind, one.name()));
-            if let Some(id) = resource.details.import.as_mut().filter(|_| is_generated(&resource.kind, "id")) {
+            if let Some(id) = &mut resource.details.import
+                && is_generated(&resource.kind, "id")
+            {
                 *id = Shown::Sensitive;
             }
         }

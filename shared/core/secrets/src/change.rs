@@ -47,7 +47,9 @@ impl ChangeRedactor<'_> {
     /// Returns both sides of a redacted node, with placeholders for its secrets.
     pub fn outline(&self, node: DiffNode<'_, '_>, path: &mut String) -> Outline {
         let whole = || Outline::from_whole(node.before, node.after);
-        if let Some(list) = self.to_shifted_list(node, path).filter(|_| !path.is_empty()) {
+        if !path.is_empty()
+            && let Some(list) = self.to_shifted_list(node, path)
+        {
             return list.outline();
         }
         if node.before == node.after && node.before_sensitive != node.after_sensitive {

@@ -180,7 +180,9 @@ impl SecretInputs<'_, '_, '_> {
     }
 
     fn add_marks(&mut self, analysis: &TaintAnalysis) {
-        if let Some(plan) = self.plan.as_deref_mut().filter(|_| !analysis.places.is_empty()) {
+        if !analysis.places.is_empty()
+            && let Some(plan) = self.plan.as_deref_mut()
+        {
             let guesses = self.guesses;
             plan.add_marks(MarkedSides::Both, |address| {
                 let mark = analysis.places.marker(address)?;
@@ -299,7 +301,7 @@ fn add_taint_sources(sources: &SecretSources<'_>, found: &CollectedSecrets<'_>, 
     let has_secrets = !found.search.is_empty();
     // The engine marks such a variable only inside the module, and not at all if another plan's output sets it.
     let has_foreign_outputs = sources.plan.is_some_and(|plan| !plan.foreign_outputs().is_empty());
-    if let Some(plan) = sources.plan.filter(|_| has_secrets).map(PlanDocument::sources) {
+    if has_secrets && let Some(plan) = sources.plan.map(PlanDocument::sources) {
         let (passed, marked) = (plan.variables_of_sensitive_inputs(), plan.sensitive_variables());
         let variables = plan.variables().into_iter();
         let unmarked = variables

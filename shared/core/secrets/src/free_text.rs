@@ -135,7 +135,8 @@ impl TextOmitter {
                 fields.iter().map(|(key, one)| (key.clone(), self.omit_below(element.map(|_| &**key), one))).collect(),
             ),
             Value::String(text) if !self.is_kept(element, text) => {
-                match as_policy(text).filter(|_| element.is_none()) {
+                let policy = if element.is_none() { as_policy(text) } else { None };
+                match policy {
                     Some(policy) => match self.omit_below(Some(""), &policy) {
                         shown if shown == policy => value.clone(),
                         shown => Value::String(shown.to_json().into()),

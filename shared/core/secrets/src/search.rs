@@ -96,8 +96,10 @@ impl SearchIndex {
             hex_patterns(start, &mut anywhere);
             base64_patterns(start.as_bytes(), &mut anywhere);
             // Decoding finds UTF-16 only if the text is ASCII.
-            for order in [u16::to_le_bytes, u16::to_be_bytes].into_iter().filter(|_| !start.is_ascii()) {
-                base64_patterns(&Vec::from_iter(start.encode_utf16().flat_map(order)), &mut anywhere);
+            if !start.is_ascii() {
+                for order in [u16::to_le_bytes, u16::to_be_bytes] {
+                    base64_patterns(&Vec::from_iter(start.encode_utf16().flat_map(order)), &mut anywhere);
+                }
             }
         }
 

@@ -163,8 +163,10 @@ impl<'s> SecretSources<'s> {
         set.protected.extend(self.workspace_secrets.iter().map(|secret| secret.text.clone()));
 
         if let Some(former) = self.plan.and_then(PlanDocument::former_secrets) {
-            let doubtful = former.doubtful.iter().filter(|_| !self.only_certain);
-            former.secrets.iter().chain(doubtful).for_each(|text| set.add(NOWHERE, text, SecretCause::Former));
+            former.secrets.iter().for_each(|text| set.add(NOWHERE, text, SecretCause::Former));
+            if !self.only_certain {
+                former.doubtful.iter().for_each(|text| set.add(NOWHERE, text, SecretCause::Former));
+            }
         }
     }
 
@@ -192,9 +194,11 @@ impl<'s> SecretSources<'s> {
                 objects.iter().filter(|object| object.is_shown || object.sources().any(credentials::may_be_in))
             {
                 for side in object.sides() {
-                    match object.address.strip_prefix("output.").filter(|_| object.kind.is_empty()) {
-                        Some(name) => scan(&mut found, object.address, name, side.get("value")),
-                        None => scan(&mut found, object.address, "", &side),
+                    match object.address.strip_prefix("output.") {
+                        Some(name) if object.kind.is_empty() => {
+                            scan(&mut found, object.address, name, side.get("value"))
+                        }
+                        _ => scan(&mut found, object.address, "", &side),
                     }
                     if let Some((_, key)) = object.address.split_once("[\"") {
                         scan(&mut found, "", "", &Value::String(key.into()));

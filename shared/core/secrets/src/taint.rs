@@ -115,7 +115,10 @@ impl TaintAnalysis {
 
             for (name, taint) in results.into_iter().filter(|(_, taint)| !taint.is_empty()) {
                 let has_grown = context.taints.entry(name.clone()).or_default().grow(taint);
-                for dependent in dependents.get(&name).filter(|_| has_grown).into_iter().flatten() {
+                if !has_grown {
+                    continue;
+                }
+                for dependent in dependents.get(&name).into_iter().flatten() {
                     let next = priorities.len() + 1;
                     worklist.insert((*priorities.entry(*dependent).or_insert(next), *dependent));
                 }

@@ -146,10 +146,12 @@ impl ExactScope<'_> {
         }
         let mut can_change = false;
         visit(default, &mut |part| {
-            let text = part.scalar().filter(|_| part.is_string()).map_or("", |scalar| &scalar.text);
+            let text = if part.is_string() { part.scalar().map_or("", |scalar| &scalar.text) } else { "" };
             can_change |= Decimal::parse(text).is_some() || matches!(text, "true" | "false");
         });
-        self.charged(default.loosen()).filter(|_| !can_change)
+        // The copy is charged even if it is not used.
+        let default = self.charged(default.loosen())?;
+        if can_change { None } else { Some(default) }
     }
 
     fn coalesce(&self, arguments: &[ExactValue]) -> Option<ExactValue> {

@@ -259,9 +259,14 @@ impl<'c> ExactScope<'c> {
             list.push(scope.evaluate(&each.value));
         }
 
-        let field = |(key, mut group): (String, Vec<ExactValue>)| match each.groups {
-            true => Some((key, ExactValue::list(group, Form::List, is_ordered))),
-            false => Some((key, group.pop().filter(|_| group.is_empty())?)),
+        let field = |(key, mut group): (String, Vec<ExactValue>)| {
+            if each.groups {
+                Some((key, ExactValue::list(group, Form::List, is_ordered)))
+            } else if group.len() == 1 {
+                Some((key, group.pop()?))
+            } else {
+                None
+            }
         };
         let result = match each.key {
             Some(_) => ExactValue::map(Option::<Vec<_>>::from_iter(groups.into_iter().map(field))?),

@@ -43,8 +43,11 @@ impl ExactScope<'_> {
             ("formatlist", [format, values @ ..]) if format.plain().is_some() => self.format_list(format, values),
             ("trimspace" | "chomp", [_]) => moved(name, arguments),
             ("replace", [text, from, to]) if from.plain()?.starts_with("/[") => {
-                let (text, class) =
-                    text.plain().zip(CharacterClass::parse(from.plain()?)).filter(|_| to.plain() == Some(""))?;
+                if to.plain() != Some("") {
+                    return None;
+                }
+                let text = text.plain()?;
+                let class = CharacterClass::parse(from.plain()?)?;
                 Some(ExactValue::from_text(&text.replace(|one| class.contains(one), "")))
             }
             ("replace", [text, from, to]) if can_replace(text, from.plain()?, to) => moved(name, arguments),

@@ -112,7 +112,8 @@ pub(super) fn to_scalar(value: &ExactValue, name: &str) -> Option<ExactValue> {
             return Some(ExactValue::Scalar(Scalar { kind, is_loose, ..scalar.clone() }));
         }
         "number" => ExactValue::from_digits(value.plain()?),
-        _ => ExactValue::from_bool(value.to_bool().filter(|_| scalar.kind != ScalarKind::Number)?),
+        _ if scalar.kind == ScalarKind::Number => return None,
+        _ => ExactValue::from_bool(value.to_bool()?),
     };
     Some(converted.secret_if(value.has_secret()))
 }

@@ -319,8 +319,8 @@ impl List {
 
     /// Whether a set would have the same items in the same order.
     fn is_sorted(&self) -> bool {
-        let texts =
-            Option::<Vec<_>>::from_iter(self.items.iter().map(|item| item.plain().filter(|_| item.is_string())));
+        let texts: Option<Vec<_>> =
+            self.items.iter().map(|item| if item.is_string() { item.plain() } else { None }).collect();
         texts.is_some_and(|texts| texts.is_sorted_by(|one, next| one < next))
     }
 }

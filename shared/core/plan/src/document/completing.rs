@@ -27,8 +27,10 @@ impl<'a> PlanDocument<'a> {
         known.into_iter().for_each(|one| by_address.entry(&one.address).or_default().push(one));
 
         let complete = |row: &Row<'_>| {
-            let (address, predictions) =
-                by_address.get_key_value(row.address.as_ref()).filter(|_| !row.is_deposed())?;
+            if row.is_deposed() {
+                return None;
+            }
+            let (address, predictions) = by_address.get_key_value(row.address.as_ref())?;
             let texts = Vec::from_iter(predictions.iter().map(|one| (one.attribute.as_str(), one.value.to_string())));
             let mut fields =
                 BTreeMap::<Cow<'_, str>, Value<'_>>::from_iter(row.change().after?.fields().iter().cloned());

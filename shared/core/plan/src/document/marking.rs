@@ -16,11 +16,15 @@ impl<'a> PlanDocument<'a> {
         let argument = |name: &'static str, value: &Value<'a>| Value::Object([(name.into(), value.clone())].into());
 
         for row in self.planned.rows.iter_mut().chain(&mut self.additions.drift) {
-            let previous = row.details.as_ref().and_then(|details| details.previous.as_deref()).filter(|_| !is_both);
+            let previous =
+                if is_both { None } else { row.details.as_ref().and_then(|details| details.previous.as_deref()) };
             let Some(mark) = marker(previous.unwrap_or(&row.address)) else { continue };
             let change = row.change();
             let before = change.before.as_ref().map(&mark).unwrap_or_default();
-            let after = change.after.as_ref().filter(|_| is_both).map(&mark).unwrap_or_default();
+            let after = match &change.after {
+                Some(after) if is_both => mark(after),
+                _ => Mask::default(),
+            };
 
             let masks = row.masks.get_or_insert_default();
             added.merge(row.json, "before_sensitive", &mut masks.before_sensitive, &before);
@@ -44,7 +48,8 @@ impl<'a> PlanDocument<'a> {
 
         for output in &mut self.planned.outputs {
             let Some(mark) = marker(&format!("output.{}", output.name)) else { continue };
-            let mut values = output.before.iter().chain(output.after.iter().filter(|_| is_both));
+            let after = if is_both { output.after.as_ref() } else { None };
+            let mut values = output.before.iter().chain(after);
             if values.any(|value| !mark(&argument("value", value)).is_clear()) {
                 added.merge(output.json, "before_sensitive", &mut output.before_sensitive, &Mask::Whole);
                 added.merge(output.json, "after_sensitive", &mut output.after_sensitive, &Mask::Whole);

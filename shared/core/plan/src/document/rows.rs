@@ -122,7 +122,8 @@ impl<'a> Row<'a> {
             _ => return None,
         };
         let mut found = Vec::new();
-        for side in before.into_iter().chain(after.filter(|_| after != before)) {
+        let after = if after == before { None } else { after };
+        for side in before.into_iter().chain(after) {
             mask.read_marked(&mut Reader::of_checked(side), 0, &mut found).ok()?;
         }
         Some(found)

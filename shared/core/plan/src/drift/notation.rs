@@ -52,7 +52,7 @@ fn policy(name: &str, value: &Value<'_>) -> String {
         }
         Value::String(text) => {
             let account = text.strip_prefix("arn:aws:iam::").and_then(|rest| rest.strip_suffix(":root"));
-            format!("{:?}", account.filter(|_| name == "AWS").unwrap_or(text))
+            format!("{:?}", if name == "AWS" { account.unwrap_or(text) } else { text })
         }
         _ => format!("{:?}", value.to_json()),
     }

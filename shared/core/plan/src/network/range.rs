@@ -73,8 +73,11 @@ impl AddressRange {
 
 impl fmt::Display for AddressRange {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let v4 = u32::try_from(self.first).ok().filter(|_| !self.v6);
-        write!(f, "{}/{}", v4.map_or(IpAddr::V6(self.first.into()), |first| IpAddr::V4(first.into())), self.prefix())
+        let first = match u32::try_from(self.first) {
+            Ok(first) if !self.v6 => IpAddr::V4(first.into()),
+            _ => IpAddr::V6(self.first.into()),
+        };
+        write!(f, "{}/{}", first, self.prefix())
     }
 }
 

@@ -166,7 +166,8 @@ impl Subject<'_> {
 
     /// A resource whose creation or removal widens access.
     fn whole(&self, before: &Value<'_>, after: &Value<'_>) -> Option<Vec<Description>> {
-        let mut names = ATTACHED.iter().chain(GRANTEES.iter().filter(|_| SHARES.contains(&self.kind)));
+        let grantees: &[&str] = if SHARES.contains(&self.kind) { &GRANTEES } else { &[] };
+        let mut names = ATTACHED.iter().chain(grantees);
         if let Some(name) = names.find(|name| !before.get(name).is_empty() || !after.get(name).is_empty()) {
             let mut all = self.attribute(name, before.get(name), after.get(name))?;
             if let ([only], Some(sentence)) = (all.as_mut_slice(), cluster_access(self.kind, after)) {

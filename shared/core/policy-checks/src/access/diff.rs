@@ -32,8 +32,8 @@ impl<'c, 'd> ResourceDiff<'c, 'd> {
         let new = matches!(change.actions, Actions::Create | Actions::ForgetThenCreate | Actions::CreateThenForget);
         let removed = *change.actions == Actions::Delete;
         Self {
-            before: change.before.as_ref().filter(|_| !new),
-            after: change.after.as_ref().filter(|_| !removed),
+            before: if new { None } else { change.before.as_ref() },
+            after: if removed { None } else { change.after.as_ref() },
             removed,
             change,
         }

@@ -139,7 +139,7 @@ impl<'r> Losses<'r> {
             .find_map(|attribute| moves.get(&Place { address: &resource.address, attribute }));
         let is_ordinary =
             !description.is_vague && description.severity().is_none_or(|one| one.is_below(Severity::High));
-        if let Some(words) = moved.filter(|_| is_ordinary) {
+        if is_ordinary && let Some(words) = moved {
             description.text.reword(words.clone());
             return description;
         }

@@ -102,7 +102,10 @@ impl<'v, 'a> Origins<'v, 'a> {
     fn policy(&self, resource: &Resource<'a>, attribute: Unknown<'_, 'a>, change: Change<'_>) -> Option<Description> {
         let followed = RefCell::new(BTreeSet::new());
         let old_arn = |reference: &Reference| {
-            let target = self.index.in_use(&reference.address).filter(|_| reference.attribute == "arn")?;
+            if reference.attribute != "arn" {
+                return None;
+            }
+            let target = self.index.in_use(&reference.address)?;
             let arn = arn_of_namesake(target, self.account)?;
             followed.borrow_mut().insert(reference.address.clone());
             Some(arn.to_owned())

@@ -70,7 +70,8 @@ impl PlanRoles {
             }
             let policy = |side: &Value<'_>| IamPolicy::parse(side.text()?).ok();
             if let Some(new) = policy(after) {
-                let old = policy(before).filter(|_| !row.actions.replaces()).unwrap_or_default();
+                let old =
+                    if row.actions.replaces() { IamPolicy::default() } else { policy(before).unwrap_or_default() };
                 return is_named(after) && iam::new_callers(&old, &new, budget).iter().any(|one| self.is_in(one));
             }
             match *name {

@@ -145,7 +145,9 @@ fn with_outsiders(
     let in_arn = new
         .iter()
         .find(|one| matches!(one, Outsider::Account(id) if description.text.claim.contains(&format!(":{id}:"))));
-    if let Some(other) = in_arn.filter(|_| account.is_some()) {
+    if account.is_some()
+        && let Some(other) = in_arn
+    {
         description.details.insert(0, say!("other-account", "{account} is another account", account = other.name()));
     }
 

@@ -60,8 +60,10 @@ fn visible_part(
 ) -> Option<Description> {
     // Each finding about a resource that is one rule describes all of it.
     let is_rule = change.after.field("from_port").is_some();
-    let [old, new] =
-        [change.before, change.after].map(|side| path.filter(|_| !is_rule).map_or(side, |name| side.get(name)));
+    let [old, new] = [change.before, change.after].map(|side| match path {
+        Some(name) if !is_rule => side.get(name),
+        _ => side,
+    });
     if path.is_none() && !is_rule || old.is_unseen() || new.is_unseen() || !new.has_unseen() {
         return None;
     }

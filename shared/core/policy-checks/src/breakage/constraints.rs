@@ -212,7 +212,7 @@ impl<'p, 'm> Pairs<'p, 'm> {
     fn new(old: &'p [Value<'m>], new: &'p [Value<'m>], are_blocks: bool) -> Self {
         // A block without a name, or with a redacted one, can only be the partner of a single other.
         let is_single = matches!((old, new), ([old], [new]) if key_of(old).is_none() && key_of(new).is_none());
-        let whole = old.first().filter(|_| !are_blocks || is_single);
+        let whole = if !are_blocks || is_single { old.first() } else { None };
 
         let by_key = |blocks: &'p [Value<'m>]| {
             BTreeMap::from_iter(blocks.iter().filter_map(|block| Some((key_of(block)?, block))))

@@ -191,8 +191,11 @@ impl<'w, 'm, 'd> Judge<'w, 'm, 'd> {
             if side == Side::Before && (applies.is_none() || is_unread || has_unseen_role(scope, need)) {
                 return None;
             }
+            if applies.is_none() {
+                continue;
+            }
 
-            for (position, target) in targets.iter().enumerate().filter(|_| applies.is_some()) {
+            for (position, target) in targets.iter().enumerate() {
                 let demands = match need.groups {
                     Some(_) => self.traffic.demands(scope, need, target),
                     None => self.requests(scope, object, need, (position, target), focus),

@@ -47,7 +47,7 @@ pub(super) fn describe<'v>(workspace: &WorkspaceIndex<'v, '_>, budget: &StepBudg
             kind: ConsequenceKind::Removal,
             description: with_data_loss(removal, remains).name_object(&object),
             object,
-            owner: owners.get(&index).copied().filter(|_| is_only_a_setting),
+            owner: if is_only_a_setting { owners.get(&index).copied() } else { None },
         }
     });
     consequences.collect()

@@ -104,9 +104,15 @@ fn sides_that_stay<'a>(drift: &Resource<'a>, planned: Option<&Resource<'a>>) -> 
 
 /// Finds the placeholder that `drift` has for each text of `planned`. A planned change has its unchanged attributes whole.
 fn pair_texts<'v, 'a>(planned: &'v Value<'a>, drift: &'v Value<'a>, pairs: &mut BTreeMap<&'v str, &'v Value<'a>>) {
-    pairs.extend(planned.text().filter(|_| drift.text().is_some_and(has_omission)).map(|text| (text, drift)));
+    if let Some(text) = planned.text()
+        && drift.text().is_some_and(has_omission)
+    {
+        pairs.insert(text, drift);
+    }
     for (step, part) in drift.children() {
-        planned.child(step).into_iter().for_each(|planned| pair_texts(planned, part, pairs));
+        if let Some(planned) = planned.child(step) {
+            pair_texts(planned, part, pairs);
+        }
     }
 }
 

@@ -182,9 +182,11 @@ impl<'r, 'm, 'd> Reader<'r, 'm, 'd> {
             found.extend(named.default.as_ref().map(from_json));
         }
 
-        let is_translated = named.part.is_some() || !named.words.is_empty();
+        if named.part.is_none() && named.words.is_empty() {
+            return found;
+        }
         let translate = |value: Value<'m>| {
-            let Some(text) = value.word().filter(|_| is_translated) else { return value };
+            let Some(text) = value.word() else { return value };
             let text = named.part.and_then(|part| text.split('.').nth(part.saturating_sub(1))).unwrap_or(text);
             plain(named.words.get(text).map_or(text, String::as_str))
         };
@@ -226,7 +228,9 @@ impl<'r, 'm, 'd> Reader<'r, 'm, 'd> {
 
     fn at(&mut self, path: &ValuePath) -> Vec<Value<'m>> {
         let mut values = values_at(self.block, &path.names);
-        if let Some((kind, names)) = path.hops.first().filter(|_| !values.is_empty()) {
+        if !values.is_empty()
+            && let Some((kind, names)) = path.hops.first()
+        {
             // With the whole attribute, another version of a launch template is a change too.
             let link = self.block.get(path.attribute(None)).clone();
             self.charges.inputs.push(link.clone());

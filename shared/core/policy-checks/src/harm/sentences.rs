@@ -26,7 +26,13 @@ fn severity(rule: &HarmRule, change: Change<'_>, loss: &Loss) -> Severity {
     }
     let is_about_logs = change.kind.split('_').any(|word| matches!(word, "log" | "logging"));
     let is_limited = loss.spares_current_objects || change.kind.starts_with("datadog_") && names_monitors(change.after);
-    let stated = rule.severity_for_logs.filter(|_| is_about_logs).or(rule.severity).filter(|_| !is_limited);
+    let stated = if is_limited {
+        None
+    } else if is_about_logs {
+        rule.severity_for_logs.or(rule.severity)
+    } else {
+        rule.severity
+    };
     stated.unwrap_or_else(|| match rule.reason {
         Some(FindingCode::ServiceDisrupted) if is_without_traffic(change.after) => Severity::Medium,
         Some(

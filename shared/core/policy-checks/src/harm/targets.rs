@@ -32,7 +32,10 @@ pub(super) fn lost(keys: &[String], before: &Value<'_>, after: &Value<'_>) -> Op
         }
     };
 
-    let lost = only_in(&old, &new).filter(|_| !new.contains_key(&any))?;
+    if new.contains_key(&any) {
+        return None;
+    }
+    let lost = only_in(&old, &new)?;
     Some(only_in(&new, &old).map_or_else(|| text!("{lost} removed", lost), |new| text!("{lost} → {new}", lost, new)))
 }
 

@@ -94,7 +94,7 @@ impl Entry {
             address: address.to_owned(),
             kind: plangate_catalog::canonical(&resource.kind).to_owned(),
             name: name.map(str::to_owned),
-            successor: new_tag.filter(|_| is_retagged).map(str::to_owned),
+            successor: if is_retagged { new_tag.map(str::to_owned) } else { None },
             exact_name: names().find_map(latest).map(str::to_owned),
             rule,
             is_created: resource.actions.creates(),

@@ -38,7 +38,7 @@ impl Risks {
         let writes = actions.creates() || *actions == Actions::Update;
         let entry = (writes || actions.destroys()).then(|| plangate_catalog::find(kind))??;
         let deletion = if actions.destroys() { entry.deletion.fails.as_slice() } else { &[] };
-        let size = entry.policy_size.as_ref().filter(|_| writes);
+        let size = if writes { entry.policy_size.as_ref() } else { None };
         (size.is_some() || !deletion.is_empty()).then_some(Self {
             deletion,
             skipped_by: entry.deletion.skipped_by.as_deref(),

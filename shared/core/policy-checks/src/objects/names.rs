@@ -71,7 +71,10 @@ fn is_part(rule: &NameRule, attribute: &str) -> bool {
 
 /// Returns the old ARN of a resource that is replaced under the same name, in the same account and region.
 pub(crate) fn arn_of_namesake<'e>(resource: &'e Excerpt<'_>, account: Option<&str>) -> Option<&'e str> {
-    let kind = name_rule(&resource.kind).filter(|_| resource.actions.replaces() && !resource.actions.forgets())?;
+    if !resource.actions.replaces() || resource.actions.forgets() {
+        return None;
+    }
+    let kind = name_rule(&resource.kind)?;
     let stays = |name| match [Side::Before, Side::After].map(|side| shown(resource, name, side)) {
         [Some(Shown::Known(old)), Some(Shown::Known(new))] => old == new || old.is_empty() && new.is_empty(),
         [old, new] => old.is_none() && new.is_none(),

@@ -113,7 +113,7 @@ fn shared<'d>(rows: &[&Row<'d>], namer: &Namer<'_, 'd>) -> impl Iterator<Item = 
         let [before, after] = namer.of_row(row);
         // An ordinary replacement frees its name before it takes it again.
         let is_handed_on = row.actions == Actions::DeleteThenCreate && before == after;
-        if let Some(before) = before.filter(|_| !is_handed_on) {
+        if !is_handed_on && let Some(before) = before {
             let role = if row.actions.destroys() { Role::Destroys } else { Role::Forgets };
             objects.entry(before).or_default().push(Holder { row: position, role });
         }

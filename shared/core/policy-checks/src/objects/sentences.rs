@@ -211,9 +211,11 @@ impl<'v, 'a> Sentences<'v, 'a> {
     fn half_done(&self, resource: &Excerpt<'_>) -> Option<Sentence> {
         let gone = self.gone_first.get_or_init(|| gone_first(self.index)).get(&subject_key(resource));
         let changes = self.index.plan.resources.iter().filter(|one| one.actions.counted().is_some());
-        match gone.filter(|_| is_destroyed_first(resource)) {
-            Some(gone) => Some(say!("gone-first", "By then, {gone} will be gone", gone = codes(gone))),
-            None => (changes.take(2).count() > 1)
+        match gone {
+            Some(gone) if is_destroyed_first(resource) => {
+                Some(say!("gone-first", "By then, {gone} will be gone", gone = codes(gone)))
+            }
+            _ => (changes.take(2).count() > 1)
                 .then(|| say!("others-applied", "Other changes of the plan are still applied")),
         }
     }

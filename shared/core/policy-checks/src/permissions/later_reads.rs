@@ -113,7 +113,8 @@ impl LaterReads {
     }
 
     pub(crate) fn describe(&self, finding: &FindingRecord) -> Option<Description> {
-        self.0.as_ref().filter(|_| is_about_data(finding)).cloned()
+        let description = self.0.as_ref()?;
+        if is_about_data(finding) { Some(description.clone()) } else { None }
     }
 }
 

@@ -70,6 +70,6 @@ impl Role {
         };
 
         let obstacles: Vec<_> = need.split('|').map(of_action).collect::<Option<_>>()?;
-        obstacles.first().copied().filter(|_| !budget.is_spent())
+        if budget.is_spent() { None } else { obstacles.first().copied() }
     }
 }

@@ -193,7 +193,8 @@ impl Omitter {
                 fields.iter().map(|(key, one)| (key.clone(), self.omit(one, &field.child(key)))).collect(),
             ),
             Value::String(text) if !self.shown.contains(&**text) => {
-                match Value::of_document(text).filter(|_| field.listed.is_some()) {
+                let document = if field.listed.is_some() { Value::of_document(text) } else { None };
+                match document {
                     Some(document) => match self.omit(&document, &Field { is_shown: false, ..field.clone() }) {
                         shown if shown == document => value.clone(),
                         shown => Value::String(shown.to_json().into()),

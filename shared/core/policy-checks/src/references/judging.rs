@@ -87,7 +87,9 @@ pub(crate) fn check<'m>(
         }
         if has_answers {
             findings.extend(judge.in_use(change));
-            findings.extend(judge.taken(change).into_iter().filter(|_| !claimed.contains(&*change.row.address)));
+            if !claimed.contains(&*change.row.address) {
+                findings.extend(judge.taken(change));
+            }
         }
     }
     outside.sort_by_key(|(is_of_aws, _)| *is_of_aws);
@@ -119,7 +121,9 @@ impl<'m, 'd> Judge<'_, 'm, 'd> {
         }
         let facts = if let Some(Answer::Exists(facts)) = answer { Some(facts) } else { None };
         let region = one.target.id.region.as_ref().or_else(|| facts?.get(REGION_FACT)?.first());
-        if let Some(region) = region.filter(|_| one.same_region && one.is_new)
+        if one.same_region
+            && one.is_new
+            && let Some(region) = region
             && self.survey.location(change).region.is_some_and(|own| own != *region)
         {
             return Some((ReferenceProblem::Elsewhere, region.clone()));
@@ -129,10 +133,13 @@ impl<'m, 'd> Judge<'_, 'm, 'd> {
         }
 
         let facts = facts?;
-        for (name, fact) in one.target.kind.facts.iter().filter(|_| one.is_new) {
-            if let Some(state) = facts.get(name).into_iter().flatten().find(|value| fact.unusable.contains_key(*value))
-            {
-                return Some((ReferenceProblem::Unusable, state.clone()));
+        if one.is_new {
+            for (name, fact) in &one.target.kind.facts {
+                if let Some(state) =
+                    facts.get(name).into_iter().flatten().find(|value| fact.unusable.contains_key(*value))
+                {
+                    return Some((ReferenceProblem::Unusable, state.clone()));
+                }
             }
         }
         let Answer::Exists(of_partner) = self.answer(self.survey.lookup_of_partner(change, one))? else { return None };

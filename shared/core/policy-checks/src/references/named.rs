@@ -202,7 +202,10 @@ pub(super) fn own(resource: &Resource<'_>) -> [Vec<(&'static str, Target)>; 2] {
         let target = |(kind, attributes): &(&'static Kind, &'static Vec<String>)| {
             let (name, parts) = attributes.split_first()?;
             let may_repeat = kind.may_repeat_if.as_ref().is_some_and(|clauses| side.holds(clauses) != Some(false));
-            let id = kind.parse(side.get(name).text()?).filter(|_| !may_repeat)?;
+            if may_repeat {
+                return None;
+            }
+            let id = kind.parse(side.get(name).text()?)?;
             Some((name.as_str(), Target { kind, id }.with_parts(&side, parts)?))
         };
         kinds.iter().filter_map(target).collect()

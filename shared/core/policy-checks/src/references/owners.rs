@@ -98,7 +98,10 @@ impl<'w, 'm, 'd> Owners<'w, 'm, 'd> {
         for (type_name, attributes) in &kind.made_by {
             let Some((name, parts)) = attributes.split_first() else { continue };
             let rule = plangate_catalog::find(type_name).and_then(|entry| entry.name.as_ref());
-            let scope = rule.filter(|_| kind.has_chosen_name).map_or(Scope::Global, |rule| rule.scope);
+            let scope = match rule {
+                Some(rule) if kind.has_chosen_name => rule.scope,
+                _ => Scope::Global,
+            };
             for object in self.workspace.all(type_name) {
                 let sides = self
                     .workspace

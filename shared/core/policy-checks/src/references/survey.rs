@@ -225,7 +225,10 @@ impl<'w, 'm, 'd> Survey<'w, 'm, 'd> {
 
     fn lookup(&self, change: Change<'m, 'd>, target: &Target, question: LookupQuestion) -> Option<Lookup> {
         let location = self.location(change);
-        let call = target.kind.call.as_ref().filter(|_| target.is_complete() && location.may_have(target))?;
+        let call = target.kind.call.as_ref()?;
+        if !target.is_complete() || !location.may_have(target) {
+            return None;
+        }
 
         // The account is left out, because only a run knows that of the workspace.
         let provider = self.workspace.document.facts().aws.of_blocks.get(&block_of_address(&change.row.address));

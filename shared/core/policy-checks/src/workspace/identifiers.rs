@@ -106,8 +106,10 @@ pub(super) fn expected(object: &Object<'_, '_>, values: &Value<'_>, attribute: &
 
     let generated = || format!("{open}{}{close}", object.address());
     let Some(entry) = plangate_catalog::find(object.kind) else { return generated() };
-    let applies = values.holds(&entry.results_if) == Some(true);
-    let Some(template) = entry.results.get(attribute).filter(|_| applies) else { return generated() };
+    if values.holds(&entry.results_if) != Some(true) {
+        return generated();
+    }
+    let Some(template) = entry.results.get(attribute) else { return generated() };
     fill(template, |token| match token {
         "generated" => generated(),
         "region" => known(token).map_or_else(|| format!("{open}{REGION_HOLE}{close}"), str::to_owned),

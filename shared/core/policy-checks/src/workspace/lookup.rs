@@ -142,7 +142,7 @@ impl<'m, 'd> Workspace<'m, 'd> {
             };
             let path = &attribute.path;
             let referred = references.and_then(|all| all.get(path)).and_then(as_holes);
-            let template = || references.filter(|_| self.has_defaults).and_then(|all| template_block(path, all));
+            let template = || if self.has_defaults { template_block(path, references?) } else { None };
             referred.or_else(template).or_else(|| self.is_left_out(object, path).then_some(Value::Null))
         };
 

@@ -114,8 +114,10 @@ impl PhaseFailure {
     /// What a person should do next. It has no text of the runner.
     pub fn next_step(&self) -> &'static str {
         // Whatever the cause, a quarantine has to be lifted first.
-        let cause = self.known_cause().filter(|_| self.reason != FailureReason::ApplyOutcomeUnknown);
-        cause.map_or(self.reason.next_step(), FailureCause::next_step)
+        if self.reason == FailureReason::ApplyOutcomeUnknown {
+            return self.reason.next_step();
+        }
+        self.known_cause().map_or(self.reason.next_step(), FailureCause::next_step)
     }
 
     /// What else there is to know about a known cause, after its step.

@@ -248,8 +248,10 @@ impl Run {
 
     /// What a team calls the run: `#42`, or its id.
     pub fn short_name(&self) -> String {
-        let id = self.pull_request_id().filter(|_| self.is_from_forge());
-        id.map_or_else(|| self.id.to_string(), |id| format!("#{}", id.number))
+        match self.pull_request_id() {
+            Some(id) if self.is_from_forge() => format!("#{}", id.number),
+            _ => self.id.to_string(),
+        }
     }
 
     /// The merges whose approvals are counted separately.

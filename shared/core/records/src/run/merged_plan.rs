@@ -53,7 +53,7 @@ impl Run {
 
     /// What the merge is expected to apply besides the pull request, until it has happened.
     pub fn expected_merges(&self) -> Option<&ExpectedMerges> {
-        self.on_merge.as_ref().filter(|_| self.awaits_merge())?.expected_merges.as_ref()
+        if self.awaits_merge() { self.on_merge.as_ref()?.expected_merges.as_ref() } else { None }
     }
 
     /// Whether a merge has proposed the run with the plan of its pull request.
@@ -68,7 +68,10 @@ impl Run {
 
     /// Who has rejected or canceled the run before its merge. A job that gives up its own run withdraws nothing.
     pub fn withdrawn_before_merge_by(&self) -> Option<&Actor> {
-        let uploader = &self.on_merge.as_ref().filter(|_| self.awaits_merge())?.uploaded_by;
+        if !self.awaits_merge() {
+            return None;
+        }
+        let uploader = &self.on_merge.as_ref()?.uploaded_by;
         let by =
             self.decision.as_ref().map(|rejection| &rejection.by).or(self.cancel.as_ref().map(|cancel| &cancel.by));
         by.filter(|by| by.person().is_some_and(|person| person != uploader))
@@ -89,8 +92,10 @@ impl Run {
     /// The same as a clause that can follow "because". After a check, it says what has differed.
     pub fn why_outdated(&self) -> Option<&str> {
         let cause = self.outdated()?;
-        let recorded =
-            self.cancel.as_ref().filter(|_| self.fresh_run().is_some()).and_then(|one| one.reason.as_deref());
+        let recorded = match &self.cancel {
+            Some(cancel) if self.fresh_run().is_some() => cancel.reason.as_deref(),
+            _ => None,
+        };
         Some(recorded.unwrap_or(cause.clause()))
     }
 
@@ -110,12 +115,13 @@ impl Run {
 
     /// The newest check, while the run is approved and has not come as far as the state lock.
     pub fn pending_check(&self) -> Option<&RunId> {
-        self.recheck.as_ref().filter(|_| self.status == Status::Approved && self.state_lock_wait().is_none())
+        if self.status == Status::Approved && self.state_lock_wait().is_none() { self.recheck.as_ref() } else { None }
     }
 
     /// The approved run, if this one is the check before its apply.
     pub fn checked_run(&self) -> Option<&RunId> {
-        self.derived_from.as_ref().filter(|_| self.proposer == Proposer::apply_check())
+        let origin = self.derived_from.as_ref()?;
+        if self.proposer == Proposer::apply_check() { Some(origin) } else { None }
     }
 
     /// The fresh run that has taken the place of this outdated one.

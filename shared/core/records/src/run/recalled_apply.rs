@@ -27,7 +27,7 @@ impl Run {
 
     /// The state lock that has kept the apply from starting, until the run ends.
     pub fn state_lock_wait(&self) -> Option<&StateLockWait> {
-        self.recalls.as_ref().filter(|_| !self.status.is_terminal())?.state_lock.as_ref()
+        if self.status.is_terminal() { None } else { self.recalls.as_ref()?.state_lock.as_ref() }
     }
 
     /// Ends the wait for a state lock, because no task looks at it for now. A later task begins a new wait.

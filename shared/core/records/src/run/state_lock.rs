@@ -70,7 +70,8 @@ impl Run {
     /// The lock that another process held on the state when the plan was made. `None` if the run is not going to be applied.
     pub fn held_state_lock(&self) -> Option<&OrphanedLock> {
         let undecided = !self.is_preview() && !self.status.is_terminal() && self.apply.is_none();
-        self.plan.as_ref().filter(|_| undecided && !self.unlocks())?.state_lock.orphan.as_ref()
+        let plan = self.plan.as_ref()?;
+        if undecided && !self.unlocks() { plan.state_lock.orphan.as_ref() } else { None }
     }
 
     /// The lock that a run found which has ended with its plan. `None` if an apply of plangate may have held it, because nobody must remove that.

@@ -50,7 +50,10 @@ pub struct AwsRole {
 impl AwsRole {
     /// The role that is assumed in `phase`.
     pub fn assumed(&self, phase: Phase) -> Option<&str> {
-        self.apply_role.as_deref().filter(|_| phase == Phase::Apply).or(self.plan_role.as_deref())
+        match &self.apply_role {
+            Some(role) if phase == Phase::Apply => Some(role),
+            _ => self.plan_role.as_deref(),
+        }
     }
 
     /// The profile under which the engine finds the session of the entry with this index.

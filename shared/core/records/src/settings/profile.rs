@@ -147,14 +147,16 @@ impl ProfileSpec {
     ) -> Result<(), SpecError> {
         for (name, value) in set {
             let path = format!("{place}{name}");
-            if let Some(bounds) = self.settable.get(&path).filter(|_| can_be_settable(&path)) {
+            if let Some(bounds) = self.settable.get(&path)
+                && can_be_settable(&path)
+            {
                 bounds.check(&path, value)?;
                 target.insert(name.clone(), value.clone());
                 continue;
             }
             let place = format!("{path}.");
             let has_settable_parts = self.settable.keys().any(|other| other.starts_with(&place));
-            let parts = value.as_object().filter(|_| has_settable_parts);
+            let parts = if has_settable_parts { value.as_object() } else { None };
             let inner = target.entry(name.clone()).or_insert_with(|| json!({})).as_object_mut();
             let (Some(parts), Some(inner)) = (parts, inner) else {
                 let settable: Vec<&str> = self.settable.keys().map(String::as_str).collect();

@@ -112,7 +112,7 @@ impl StateLocation {
     /// exactly this object. `None` unless the key is `PREFIX/NAME/KEY`.
     pub fn in_engine_workspace(&self, name: &str) -> Option<(&str, &str)> {
         let is_clean = self.key.split('/').all(|part| !matches!(part, "" | "." | ".."));
-        self.key.split_once(&format!("/{name}/")).filter(|_| is_clean)
+        if is_clean { self.key.split_once(&format!("/{name}/")) } else { None }
     }
 
     /// Returns `s3://BUCKET/KEY`.

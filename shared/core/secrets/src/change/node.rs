@@ -105,7 +105,8 @@ impl<'m, 'd> DiffNode<'m, 'd> {
 
     /// The values on both sides. Equal ones come once.
     pub fn values(&self) -> impl Iterator<Item = &'m Value<'d>> {
-        self.before.into_iter().chain(self.after.filter(|_| self.after != self.before))
+        let after = if self.after == self.before { None } else { self.after };
+        self.before.into_iter().chain(after)
     }
 }
 

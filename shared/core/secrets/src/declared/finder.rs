@@ -158,9 +158,11 @@ impl<'c> Finder<'c> {
             if stores_secret && CONTENT_ARGUMENTS.contains(&key.as_str()) {
                 secrets.push((value, Part::Whole));
             }
-            for rest in arguments::below(paths, key).iter().filter(|_| *value != Expression::Null) {
-                let part = rest.last().map_or(Part::Whole, |name| Part::Field { name, is_nested: rest.len() > 1 });
-                secrets.push((value, part));
+            if *value != Expression::Null {
+                for rest in &arguments::below(paths, key) {
+                    let part = rest.last().map_or(Part::Whole, |name| Part::Field { name, is_nested: rest.len() > 1 });
+                    secrets.push((value, part));
+                }
             }
 
             if !secrets.is_empty() {

@@ -11,7 +11,7 @@ pub(super) type NamedPart<'e> = (Option<&'e str>, &'e Expression);
 
 /// In a list of settings, `name` names the `value`.
 pub(super) fn setting_name<'e>(key: &'e str, name: Option<&'e Expression>) -> &'e str {
-    name.and_then(Expression::as_str).filter(|_| key == "value").unwrap_or(key)
+    if key == "value" { name.and_then(Expression::as_str).unwrap_or(key) } else { key }
 }
 
 /// Returns the parts of the value of `name` that are secrets by their names, their forms, or a call of `sensitive`.

@@ -23,9 +23,9 @@ pub fn redact_new_id(message: &Map<String, Value>) -> String {
     let is_checksum =
         field("hook", "/action") == "read" && id.len() != "111122223333".len() && id.parse::<i64>().is_ok();
     let is_doubtful = is_checksum || (has_encoding(id) && !id.starts_with("arn:"));
-    match text.strip_suffix(&format!("={id}]")).filter(|_| field("type", "") == "apply_complete" && is_doubtful) {
-        Some(beginning) => format!("{beginning}={NOT_SHOWN}]"),
-        None => redact_generated_id(text).into_owned(),
+    match text.strip_suffix(&format!("={id}]")) {
+        Some(beginning) if field("type", "") == "apply_complete" && is_doubtful => format!("{beginning}={NOT_SHOWN}]"),
+        _ => redact_generated_id(text).into_owned(),
     }
 }
 

@@ -132,7 +132,8 @@ impl MessageFilter {
             let is_fixed = is_fixed_headline(headline) || headline == "local-exec provisioner error";
             let detail = match headline {
                 "No value for required variable" => Some(UNSET_VARIABLE),
-                _ => text(diagnostic, "/detail").filter(|_| classify(headline) == Some(Repeats::Nothing)),
+                _ if classify(headline) == Some(Repeats::Nothing) => text(diagnostic, "/detail"),
+                _ => None,
             };
             let reason = match self.secret_argument(message) {
                 Some(name) => format!("it can repeat `{name}`, which the provider marks as sensitive"),
@@ -151,9 +152,10 @@ impl MessageFilter {
         let words = match text(message, "/type").unwrap_or_default() {
             "provision_progress" => return None,
             "provision_start" => format!("The output of a provisioner is omitted: {REASON}"),
-            kind => progress(message)
-                .filter(|_| PROGRESS.contains(&kind))
-                .map_or_else(|| kind.replace('_', " "), str::to_owned),
+            kind => match progress(message) {
+                Some(words) if PROGRESS.contains(&kind) => words.to_owned(),
+                _ => kind.replace('_', " "),
+            },
         };
         Some(json!({"@message": format!("{}: {words}", shown_address.unwrap_or_default())}))
     }

@@ -66,7 +66,7 @@ impl Readable {
         // In a list of settings, the field `name` names the field `value`.
         let own_name = value.field("name").and_then(Value::text);
         for (key, field) in value.fields() {
-            self.add_releases(own_name.filter(|_| key == "value").unwrap_or(key), field);
+            self.add_releases(if key == "value" { own_name.unwrap_or(key) } else { key }, field);
         }
         value.elements().iter().for_each(|item| self.add_releases(name, item));
 

@@ -65,7 +65,10 @@ pub(crate) fn decode_whole(encoded: &str) -> Option<String> {
     }
 
     let digits = strip_whitespace(encoded);
-    let mut bytes = STANDARD_LENIENT.decode(&digits).ok().filter(|_| digits.len() >= MIN_BASE64_CHARS)?;
+    if digits.len() < MIN_BASE64_CHARS {
+        return None;
+    }
+    let mut bytes = STANDARD_LENIENT.decode(&digits).ok()?;
     if is_gzip(&bytes) {
         let inflated = inflate(&bytes, digits.len().saturating_mul(MAX_GROWTH_FACTOR)).ok()?;
         bytes = inflated.is_complete.then_some(inflated.bytes)?;
@@ -162,7 +165,10 @@ impl LayerReader<'_> {
     }
 
     fn charge(&mut self, bytes: usize, depth: usize) -> Result<(), BeyondLimits> {
-        self.bytes_left = self.bytes_left.checked_sub(bytes).filter(|_| depth < MAX_LAYER_DEPTH).ok_or(BeyondLimits)?;
+        if depth >= MAX_LAYER_DEPTH {
+            return Err(BeyondLimits);
+        }
+        self.bytes_left = self.bytes_left.checked_sub(bytes).ok_or(BeyondLimits)?;
         Ok(())
     }
 }
@@ -189,7 +195,10 @@ pub(super) fn find_runs(text: &str) -> impl Iterator<Item = Range<usize>> {
 /// The digits that continue a wrapped encoding behind `line`.
 fn next_line(bytes: &[u8], line: &Range<usize>) -> Option<Range<usize>> {
     let is_full = line.len() >= MIN_WRAPPED_CHARS && line.len().is_multiple_of(4);
-    let rest = bytes.get(line.end..).filter(|_| is_full)?;
+    if !is_full {
+        return None;
+    }
+    let rest = bytes.get(line.end..)?;
     let behind = rest.strip_prefix(b"\r\n").or(rest.strip_prefix(b"\n"))?;
     let start = skip_while(bytes, bytes.len() - behind.len(), |byte| byte == b' ' || byte == b'\t');
     let end = skip_while(bytes, start, is_base64_digit);
@@ -224,11 +233,16 @@ fn decode_quoted_printable(text: &str) -> Option<String> {
     let mut bytes = Vec::with_capacity(joined.len());
     let mut rest = joined.as_bytes();
     while let Some((first, tail)) = rest.split_first() {
-        let escaped = tail.split_at_checked(2).filter(|_| *first == b'=');
-        match escaped.and_then(|(digits, behind)| Some((hex::decode(digits).ok()?, behind))) {
-            Some((byte, behind)) => (bytes.extend(byte), rest = behind),
-            None => (bytes.push(*first), rest = tail),
-        };
+        if *first == b'='
+            && let Some((digits, behind)) = tail.split_at_checked(2)
+            && let Ok(byte) = hex::decode(digits)
+        {
+            bytes.extend(byte);
+            rest = behind;
+        } else {
+            bytes.push(*first);
+            rest = tail;
+        }
     }
     Some(String::from_utf8_lossy(&bytes).into_owned())
 }

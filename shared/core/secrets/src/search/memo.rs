@@ -38,7 +38,7 @@ impl Memo {
 
         let is_found = search();
         CLEAN_TEXTS.with_borrow_mut(|slots| {
-            if let Some((id, clean)) = slots.get_mut(slot).filter(|_| !is_found) {
+            if !is_found && let Some((id, clean)) = slots.get_mut(slot) {
                 *id = self.0;
                 text.clone_into(clean);
             }

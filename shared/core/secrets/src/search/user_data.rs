@@ -17,6 +17,7 @@ pub fn decode_user_data(path: &str, text: &str) -> Option<String> {
 impl SecretSearch {
     /// Decodes user data, unless the encoded text itself is a secret: nothing would redact the lines of its script.
     pub(crate) fn decode_user_data(&self, path: &str, text: &str) -> Option<String> {
-        decode_user_data(path, text).filter(|_| !self.is_literally_in(text))
+        let decoded = decode_user_data(path, text)?;
+        if self.is_literally_in(text) { None } else { Some(decoded) }
     }
 }

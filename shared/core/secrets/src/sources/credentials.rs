@@ -122,7 +122,7 @@ fn visit(name: &str, value: &Value<'_>, mut path: Option<&mut String>, scan: &mu
         } else {
             let flag = child.text().filter(|text| text.starts_with("--"));
             let previous = std::mem::replace(&mut option, flag.filter(|flag| !flag.contains('=')));
-            previous.filter(|_| flag.is_none()).unwrap_or(name)
+            if flag.is_none() { previous.unwrap_or(name) } else { name }
         };
 
         match &mut path {

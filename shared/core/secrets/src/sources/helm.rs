@@ -46,7 +46,9 @@ pub(super) fn add(
     }
 
     // A plan has only the new result of a data source. The old one is where the new one is copied to.
-    if let Some(plan) = plan.filter(|_| !set.rendered.is_empty()) {
+    if !set.rendered.is_empty()
+        && let Some(plan) = plan
+    {
         let rendered = SecretSearch::from_texts(&Vec::from_iter(set.rendered.iter().map(SensitiveText::new)));
         set.add_unmarked("", find_overwritten(plan, |text| rendered.is_in(text)), SecretCause::Computed);
     }

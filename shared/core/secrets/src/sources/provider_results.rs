@@ -125,7 +125,9 @@ impl<'s> ResultScanner<'s> {
                 "id" => is_data_source(object.address) && value.text().is_some_and(is_crc),
                 _ => name.contains(SHORT_CHECKSUM) || (can_compute_anything(object.kind) && expressions.is_some()),
             };
-            opaque.extend(values.computed.iter().skip(earlier).filter(|_| is_opaque).copied());
+            if is_opaque {
+                opaque.extend(values.computed.iter().skip(earlier).copied());
+            }
         }
 
         let unreadable = |value: &&Value<'_>| Vec::from_iter(value.texts().flat_map(find_unreadable));

@@ -115,9 +115,10 @@ impl TaintSources {
 
     /// Adds the tainted attributes of `block` to the taint of its `arguments`.
     pub(super) fn add_to(&self, block: &str, arguments: Taint, follows_marks: bool) -> Taint {
-        let known = self.unmarked.get(block).into_iter().chain(self.marked.get(block).filter(|_| follows_marks));
+        let marked = if follows_marks { self.marked.get(block) } else { None };
+        let known = self.unmarked.get(block).into_iter().chain(marked);
         let object = known.cloned().fold(arguments, Taint::or);
-        let unknown = self.unknown.get(block).filter(|_| !object.is_empty());
+        let unknown = if object.is_empty() { None } else { self.unknown.get(block) };
         object.or(unknown.cloned().unwrap_or_default())
     }
 }

@@ -24,7 +24,9 @@ impl TaintScope<'_> {
             return Taint::default();
         }
 
-        if let Some(last) = arguments.last_mut().filter(|_| call.expands) {
+        if call.expands
+            && let Some(last) = arguments.last_mut()
+        {
             *last = last.any_item();
         }
         self.render_template(call, &arguments).unwrap_or_else(|| apply(self, call, &arguments))

@@ -153,10 +153,10 @@ fn to_expression(json: &Value<'_>, opaque: &[&str]) -> Expression {
             // The section omits a `for_each` without references, so a key can select an instance or a field.
             let reference = reference.split("[\"").next().unwrap_or_default();
             let is_opaque = reference.split('.').next().is_some_and(|root| opaque.contains(&root));
-            parse_template(format!("${{{reference}}}").as_bytes(), 1)
-                .ok()
-                .filter(|_| !is_opaque)
-                .unwrap_or_else(unfollowed)
+            if is_opaque {
+                return unfollowed();
+            }
+            parse_template(format!("${{{reference}}}").as_bytes(), 1).unwrap_or_else(|_| unfollowed())
         });
         return Expression::Operation(Operator::Other, operands.collect());
     }
@@ -227,7 +227,8 @@ fn unfollowed_attributes(
     let actions = actions.map(|address| (block_of_address(address), "config"));
     // The section never has `import` blocks.
     let has_imports = plan.planned().rows.iter().any(|row| row.is_imported());
-    let imports = ["id", "identity"].into_iter().filter(|_| has_imports).map(|name| ("import".to_owned(), name));
+    let import_names: &[&str] = if has_imports { &["id", "identity"] } else { &[] };
+    let imports = import_names.iter().map(|name| ("import".to_owned(), *name));
 
     for (block, name) in outputs.chain(actions).chain(imports).filter(|(block, _)| !declared.contains(block)) {
         found.entry(block).or_default().insert(name.to_owned());

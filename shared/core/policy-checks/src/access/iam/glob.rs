@@ -45,8 +45,10 @@ impl Glob {
         let mut symbols: Vec<Symbol> = Vec::with_capacity(text.len());
         let mut rest = text;
         while let Some(next) = rest.chars().next() {
-            let variable = rest.strip_prefix("${").filter(|_| variables).and_then(|inner| inner.split_once('}'));
-            if let Some((name, tail)) = variable {
+            if variables
+                && let Some(inner) = rest.strip_prefix("${")
+                && let Some((name, tail)) = inner.split_once('}')
+            {
                 symbols.push(Symbol::Variable(name.to_owned()));
                 rest = tail;
                 continue;

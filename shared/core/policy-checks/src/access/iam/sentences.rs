@@ -32,7 +32,7 @@ pub(super) fn grant_sentence(grant: &Statement, former: &[&Statement], holder: &
             && grant.action_names.iter().all(|name| prefixes.iter().any(|prefix| name.starts_with(prefix)))
     };
     let [who, main_caller] = LENGTHS.map(|max| principals(grant, reach, max));
-    let subject = oidc_subject(grant, predecessor).filter(|_| reach != Some(Grade::Public));
+    let subject = if reach == Some(Grade::Public) { None } else { oidc_subject(grant, predecessor) };
     let gone = removed_conditions(grant, predecessor);
     let subject = subject.or_else(|| service_of_new_accounts(grant, predecessor, own));
     let limit = match subject {

@@ -13,7 +13,10 @@ pub(super) fn reads(kind: &str) -> bool {
 }
 
 pub(super) fn compare<'r>(row: &Row<'r>, objects: &Lifetimes) -> Option<Comparison<'r>> {
-    let place = row.place(Some("spec")).filter(|_| reads(row.kind))?;
+    let place = row.place(Some("spec"))?;
+    if !reads(row.kind) {
+        return None;
+    }
     let namespace = block(&row.after, "metadata").get("namespace");
     let is_unseen = namespace.is_unseen();
     let namespace = namespace.text().unwrap_or("default");

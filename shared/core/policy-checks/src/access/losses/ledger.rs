@@ -101,7 +101,9 @@ impl<'r, K: Ord + Clone, T: Clone> Ledger<'r, K, T> {
             }
             let found = (!side.is_unseen()).then(|| holders(side).map(|all| (all, items(side, is_after)))).flatten();
             let (holders, items) = found.unwrap_or_else(|| (std::mem::take(&mut former_holders), None));
-            self.unclear.extend(place.filter(|_| items.is_none()));
+            if items.is_none() {
+                self.unclear.extend(place);
+            }
 
             for holder in &holders {
                 self.add_side(holder, place, is_after, items.as_deref());
@@ -155,8 +157,10 @@ impl<'r, K: Ord + Clone, T: Clone> Ledger<'r, K, T> {
             let lost = Vec::from_iter(budget.is_spent().then(too_large));
             let unclear = |place: &Place<'r>| Comparison { lost: lost.clone(), ..Comparison::unclear(*place) };
 
-            let found = found.filter(|_| lost.is_empty());
-            found.unwrap_or_else(|| account.changes.keys().map(unclear).collect()).into_iter().for_each(&mut report);
+            match found {
+                Some(found) if lost.is_empty() => found.into_iter().for_each(&mut report),
+                _ => account.changes.keys().map(unclear).for_each(&mut report),
+            }
         }
     }
 }

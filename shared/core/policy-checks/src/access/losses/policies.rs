@@ -148,8 +148,11 @@ fn compare_holder<'r>(
     let [before, after] = [&account.before, &account.after].map(|grants| statements(grants));
     let has = |grants: &[Grant], name: &String| names(grants).any(|other| other == name);
 
-    let changes = account.changes.iter().take_while(|_| !context.budget.is_spent());
-    let comparisons = changes.map(|(place, [old_grants, new_grants])| {
+    let mut comparisons = Vec::new();
+    for (place, [old_grants, new_grants]) in &account.changes {
+        if context.budget.is_spent() {
+            break;
+        }
         let sides = [old_grants, new_grants].map(|grants| statements(grants));
         let known = differences.remove(place).filter(|known| known.sides == sides);
         let difference = known.unwrap_or_else(|| Difference::new(sides, context.budget));
@@ -186,9 +189,9 @@ fn compare_holder<'r>(
         let has_successor = names(&account.after).any(|name| !has(&account.before, name));
         let context = LossContext { budget: budget_for_reductions, ..*context };
         let reduced = if has_successor { Vec::new() } else { iam::reductions(dropped, &after, &context) };
-        Comparison { reduced, ..Comparison::new(*place, lost, keeps_limits, is_repeated) }
-    });
-    comparisons.collect()
+        comparisons.push(Comparison { reduced, ..Comparison::new(*place, lost, keeps_limits, is_repeated) });
+    }
+    comparisons
 }
 
 fn denies_everything(arn: &str) -> bool {
@@ -239,9 +242,10 @@ fn identities(side: &Value<'_>) -> Option<Vec<Holder>> {
 
 /// Adds the policies whose text is in the resource itself.
 fn add_inline<'r>(row: &Row<'r>, managed: &ManagedPolicies<'_, 'r>, ledger: &mut Policies<'r>) {
-    let Some(entry) = table::find(row.kind).filter(|_| MANAGED.iter().all(|(kind, ..)| *kind != row.kind)) else {
+    let Some(entry) = table::find(row.kind) else { return };
+    if MANAGED.iter().any(|(kind, ..)| *kind == row.kind) {
         return;
-    };
+    }
     let resource =
         |kind: &str, name: &str| vec![Holder { kind: kind.to_owned(), name: name.to_owned(), is_resource: true }];
     let target = |side: &Value<'_>| {
@@ -261,7 +265,10 @@ fn add_inline<'r>(row: &Row<'r>, managed: &ManagedPolicies<'_, 'r>, ledger: &mut
     if entry.shape == RowShape::LambdaPermission {
         let grant = |side: &Value<'_>, _| {
             let is_seen = entry.shape.attributes().iter().all(|name| !side.get(name).has_unseen());
-            Some(vec![Grant::Statements(permission(Some(side)).ok().filter(|_| is_seen)?)])
+            if !is_seen {
+                return None;
+            }
+            Some(vec![Grant::Statements(permission(Some(side)).ok()?)])
         };
         ledger.add(row, row.place(None), target, grant);
     }
@@ -270,7 +277,7 @@ fn add_inline<'r>(row: &Row<'r>, managed: &ManagedPolicies<'_, 'r>, ledger: &mut
         let place = row.place(Some(attribute));
         // What the service allows without a policy is not in the plan.
         let ends = without != WithoutPolicy::Nothing && row.after.get(attribute).is_empty();
-        let grant = |side: &Value<'_>, _| Some(vec![Grant::parse(side.get(attribute)).filter(|_| !ends)?]);
+        let grant = |side: &Value<'_>, _| if ends { None } else { Some(vec![Grant::parse(side.get(attribute))?]) };
         if entry.presence == Presence::Object {
             if row.updates(attribute) {
                 ledger.add(row, place, |_| Some(resource(row.kind, row.address)), grant);

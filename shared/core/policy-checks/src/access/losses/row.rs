@@ -53,7 +53,7 @@ impl<'r> Row<'r> {
         let is_changed = !self.actions.is_no_op() && *self.actions != Actions::Forget;
         is_changed.then_some(Place {
             address: self.address,
-            attribute: attribute.filter(|_| *self.actions != Actions::Delete),
+            attribute: if *self.actions == Actions::Delete { None } else { attribute },
         })
     }
 

@@ -134,7 +134,10 @@ impl Holder {
                 && !new.is_empty()
                 && new.iter().all(|rule| is_named(rule) && had.covers(rule, budget));
             let mut gained = new.iter().filter(|rule| !moves.is_empty() && !old.contains(rule));
-            let moved = gained.next().filter(|_| gained.next().is_none()).and_then(|rule| moves.get(rule)).cloned();
+            let moved = match (gained.next(), gained.next()) {
+                (Some(only), None) => moves.get(only).cloned(),
+                _ => None,
+            };
             Comparison { moved, ..Comparison::new(*place, lost, old.iter().all(|rule| rule.allows), is_repeated) }
         });
         comparisons.collect()

@@ -66,7 +66,10 @@ impl<'r> Coverage<'r> {
 
     /// The ports of `open` that the rules for exactly this peer do not allow.
     fn not_allowed(&self, peer: &Peer, protocol: &Protocol, open: Ports, budget: &StepBudget) -> Ports {
-        let Some(protocols) = self.ports.get(peer).filter(|_| budget.spend_many(open.len())) else { return open };
+        let Some(protocols) = self.ports.get(peer) else { return open };
+        if !budget.spend_many(open.len()) {
+            return open;
+        }
         // A rule for all protocols has all ports.
         let Some(allowed) = protocols.get(&Protocol::All).or(protocols.get(protocol)) else { return open };
         let mut rest = Vec::new();

@@ -84,15 +84,15 @@ pub(in crate::access) fn describe(change: Change<'_>, name: Option<&str>) -> Opt
     let is_removed = checks(&new).is_empty()
         && !change.after.is_empty()
         && !name.map_or(change.after, |name| change.after.get(name)).has_unseen();
-    all.extend(checks(&old).first().filter(|_| is_removed).map(|path| {
+    if is_removed && let Some(path) = checks(&old).first() {
         let text = say!(
             "check-removed",
             "{OBJECT} accepts|accept callers without authentication~: the check in {path} is removed",
             OBJECT,
             path = Text::name(path)
         );
-        Description::ungraded(text).with_severity(Severity::Critical)
-    }));
+        all.push(Description::ungraded(text).with_severity(Severity::Critical));
+    }
     Description::joined(all)
 }
 

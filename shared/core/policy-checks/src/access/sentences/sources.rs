@@ -96,7 +96,8 @@ pub(super) fn all_opened(ports: &[Ports], sources: &[&Value<'_>], budget: &StepB
 pub(super) fn ports(protocol: &Value<'_>, port: &Value<'_>) -> Ports {
     let is_tcp = visible(protocol).is_none_or(|name| ["tcp", "6", "*"].contains(&&*name.to_lowercase()));
     let (words, is_plural) = ports_in_words(protocol, port);
-    Ports { words, is_plural, only: visible(port).filter(|_| is_tcp).and_then(|port| port.parse().ok()) }
+    let only = if is_tcp { visible(port).and_then(|port| port.parse().ok()) } else { None };
+    Ports { words, is_plural, only }
 }
 
 /// Also returns whether they are several.

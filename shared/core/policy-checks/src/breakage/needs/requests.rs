@@ -174,6 +174,10 @@ fn outside_arn(template: &str, text: &str, is_name: bool) -> Option<String> {
     }
 
     let image = text.split_once(".dkr.ecr.").and_then(|(_, rest)| rest.split_once('/')?.1.split([':', '@']).next());
-    let name = image.filter(|_| template.contains(":ecr:")).or(is_name.then_some(text))?;
+    let name = match image {
+        Some(image) if template.contains(":ecr:") => image,
+        _ if is_name => text,
+        _ => return None,
+    };
     Some(fill(template, |token| if token == "region" { OWN_ACCOUNT } else { name }.to_owned()))
 }

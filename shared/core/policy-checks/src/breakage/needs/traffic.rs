@@ -42,7 +42,7 @@ pub(super) fn matters(kind: &str) -> bool {
 
 impl<'w, 'm, 'd> End<'w, 'm, 'd> {
     fn only(&self) -> Option<&'w Object<'m, 'd>> {
-        self.groups.first().filter(|_| self.groups.len() == 1)?.managed()
+        if self.groups.len() == 1 { self.groups.first()?.managed() } else { None }
     }
 
     fn is_managed(&self) -> bool {

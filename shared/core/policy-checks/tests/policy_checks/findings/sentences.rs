@@ -42,7 +42,10 @@ fn a_finding_says_who_gets_what() {
 fn a_withheld_value_is_in_no_sentence_and_lowers_no_grade() {
     for [kind, before, after, text, grades] in table(include_str!("sentences.txt")) {
         let (before, after) = (parsed(before), parsed(after));
-        for (name, value) in after.as_object().into_iter().flatten().filter(|_| text != "-") {
+        if text == "-" {
+            continue;
+        }
+        for (name, value) in after.as_object().into_iter().flatten() {
             let policy = json!({ "withhold": [{ "types": ["*"], "paths": [name] }] });
             let (sentence, counted) = described(row(kind, before.clone(), after.clone()), policy);
             let is_named = value.as_str().is_some_and(|value| sentence.contains(&format!("`{value}`")));

@@ -61,9 +61,10 @@ impl Holes {
 
     pub(in crate::predictions) fn to_path(&self, text: &str) -> Option<String> {
         // Only at the start do both spellings of a directory lead to the same file.
-        let is_at_start = text.chars().skip(1).all(|character| hole_number(character).is_none());
+        if text.chars().skip(1).any(|character| hole_number(character).is_some()) {
+            return None;
+        }
         self.replace(text, |_, hole| if let Hole::Directory(path) = hole { Some(path.clone()) } else { None })
-            .filter(|_| is_at_start)
     }
 
     fn replace(&self, text: &str, with: impl Fn(usize, &Hole) -> Option<String>) -> Option<String> {

@@ -21,7 +21,8 @@ impl Predictor<'_> {
             Setting::Workspace => plan.setup().and_then(|setup| setup.account.clone()),
             Setting::Unknown => None,
         };
-        Some(match known.or_else(|| self.common_account.get_or_init(|| plan.account()).clone().filter(|_| is_common)) {
+        let common = || if is_common { self.common_account.get_or_init(|| plan.account()).clone() } else { None };
+        Some(match known.or_else(common) {
             Some(account) => self.text_of_plan(&account),
             None if is_common => self.place_hole(OWN_ACCOUNT_HOLE, ""),
             None => self.place_hole("other-account", provider),
@@ -37,8 +38,11 @@ impl Predictor<'_> {
         self.is_unset(address, "region").then_some(())?;
 
         let (provider, region, is_common) = self.setting(address, |(_, region)| region)?;
-        let default = self.sources.plan.facts().aws.default_region.as_ref().filter(|_| *region == Setting::Workspace);
-        Some(match default.unwrap_or(region) {
+        let region = match (region, &self.sources.plan.facts().aws.default_region) {
+            (Setting::Workspace, Some(default)) => default,
+            _ => region,
+        };
+        Some(match region {
             Setting::Known(region) => self.text_of_plan(region),
             _ => self.place_hole(REGION_HOLE, if is_common { "" } else { provider }),
         })

@@ -273,7 +273,10 @@ impl ExactContext for Site<'_, '_> {
 }
 
 fn type_of(block: &Block) -> &str {
-    block.label().filter(|_| block.kind == "dynamic").unwrap_or(&block.kind)
+    match block.label() {
+        Some(label) if block.kind == "dynamic" => label,
+        _ => &block.kind,
+    }
 }
 
 /// The attributes of a body and the types of its blocks, each once.

@@ -50,7 +50,7 @@ pub fn measured(event: &AuditEvent, run: Option<&Run>) -> Vec<Measurement> {
             [counted].into_iter().chain(took).collect()
         }
         EventKind::Decided { decision, .. } => {
-            let asked = asked_at(run).filter(|_| decision.by != Actor::Automatic);
+            let asked = if decision.by == Actor::Automatic { None } else { asked_at(run) };
             let waited = asked.map(|asked| of(M::TimeWaiting, seconds(asked, decision.at), DECISION));
             [of(M::Decisions, 1.0, choice(decision.choice))].into_iter().chain(waited).collect()
         }
@@ -64,7 +64,8 @@ pub fn measured(event: &AuditEvent, run: Option<&Run>) -> Vec<Measurement> {
 /// Since when a run has waited for its decision. An open pull request waits for none.
 fn asked_at(run: &Run) -> Option<Timestamp> {
     match &run.on_merge {
-        Some(on_merge) => on_merge.evaluated_at.filter(|_| !run.has_collected_decision()),
+        Some(_) if run.has_collected_decision() => None,
+        Some(on_merge) => on_merge.evaluated_at,
         None => run.plan.as_ref().map(|plan| plan.received_at),
     }
 }

@@ -99,7 +99,7 @@ fn measured_later(run: &Run, what: &Value) -> Vec<String> {
 fn an_outdated_plan_is_a_failure_only_without_a_fresh_run_or_with_another_plan_file() {
     let counts = |reason, has_fresh_run: bool| {
         let mut run = run_for_merge(Status::Failed, true);
-        run.on_merge.as_mut().unwrap().outdated = Outdated::of_failure(reason).filter(|_| has_fresh_run);
+        run.on_merge.as_mut().unwrap().outdated = if has_fresh_run { Outdated::of_failure(reason) } else { None };
         run.renewed_as = has_fresh_run.then(|| run.id.clone());
         let failure = crate::run::failure(reason, "why");
         let end = json!({"type": "run-ended", "status": "failed", "failure": failure, "guardrails": "eligible"});

@@ -121,9 +121,12 @@ fn rights_without(grant: &GrantSpec, live: &Live, has: impl Fn(Action, &Area<'_>
             Some(Area::Workspace { id, name, namespace })
         }
     });
-    let namespaces = namespaces.iter().filter(|_| live.any).map(|namespace| Area::Namespace(namespace));
+    let mut areas: Vec<_> = named.collect();
+    if live.any {
+        areas.extend(namespaces.iter().map(|namespace| Area::Namespace(namespace)));
+    }
     let mut found = Vec::new();
-    for area in named.chain(namespaces) {
+    for area in areas {
         let rights = CONTROL.iter().filter(|(action, _)| actions.contains(action) && !has(*action, &area));
         let (actions, rights): (Vec<Action>, Vec<&str>) = rights.copied().unzip();
         if rights.is_empty() {

@@ -93,8 +93,10 @@ fn parse_token<'t>(before: &str, start: &str, here: &'t str) -> (Option<&'t str>
     let token = match start {
         BASIC => decode_whole(body).filter(|login| login.contains(':')).map(|_| body),
         BEARER => is_generated(body).then_some(body),
-        JWT_PREFIX => here.get(..length).filter(|_| body.matches('.').count() >= 2 && body.contains(".eyJ")),
-        _ => here.get(..length).filter(|_| is_generated(body)),
+        JWT_PREFIX if body.matches('.').count() >= 2 && body.contains(".eyJ") => here.get(..length),
+        JWT_PREFIX => None,
+        _ if is_generated(body) => here.get(..length),
+        _ => None,
     };
     (token, length)
 }
@@ -133,7 +135,7 @@ fn parse_private_key(here: &str) -> (Option<&str>, usize) {
 fn scan_url(name: &str, url: &str, found: OnCredential<'_>) {
     let (authority, path) = url.split_at(url.find(['/', '?', '#']).unwrap_or(url.len()));
     // People also write a password with `#`, `?` or `/` as it is.
-    let login = authority.rsplit_once('@').or_else(|| url.split_once('@').filter(|_| has_no_port(authority)));
+    let login = authority.rsplit_once('@').or_else(|| if has_no_port(authority) { url.split_once('@') } else { None });
     if let Some((_, password)) = login.and_then(|(login, _)| login.split_once(':'))
         && !is_placeholder(password)
     {

@@ -40,7 +40,11 @@ const HARMLESS_VALUES: &str = "\
 
 /// Returns the sign if `name` suggests that its `value` is a credential.
 pub(crate) fn classify(name: &str, value: &str) -> Option<Sign> {
-    may_name_credential(name).then(|| classify_words(name, value))?.filter(|_| value != name && !is_harmless(value))
+    if !may_name_credential(name) {
+        return None;
+    }
+    let sign = classify_words(name, value)?;
+    if value == name || is_harmless(value) { None } else { Some(sign) }
 }
 
 /// Whether `name` suggests one or more credentials, whatever its value is.

@@ -82,7 +82,10 @@ fn parse_positional_value<'t>(before: &str, name: &str, rest: &'t str) -> Option
     if before.ends_with("ENV ") {
         return Some(quoted(argument).unwrap_or(word(argument))); // ENV PASSWORD …
     }
-    quoted(argument).filter(|_| name.eq_ignore_ascii_case("password") && argument.starts_with('\'')) // WITH PASSWORD '…'
+    if name.eq_ignore_ascii_case("password") && argument.starts_with('\'') {
+        return quoted(argument); // WITH PASSWORD '…'
+    }
+    None
 }
 
 /// The value of the setting `name`, which stands between `before` and `rest`.

@@ -73,13 +73,16 @@ pub(super) fn exclusive_list<'r>(
     roles: &BTreeMap<Option<&str>, &Row<'r>>,
     objects: &Lifetimes,
 ) -> Option<Comparison<'r>> {
-    let attribute =
-        exclusive_attribute(row.kind).filter(|_| matches!(row.actions, Actions::Create | Actions::Update))?;
+    if !matches!(row.actions, Actions::Create | Actions::Update) {
+        return None;
+    }
+    let attribute = exclusive_attribute(row.kind)?;
     let noun = row.kind.split('_').nth(2)?;
     let name = *visible_texts(row.after.get(&format!("{noun}_name")))?.first()?;
     let (kind, kept) = (format!("aws_iam_{noun}"), visible_texts(row.after.get(attribute))?);
 
-    let former = match roles.get(&Some(name)).filter(|_| kind == ROLE) {
+    let role = if kind == ROLE { roles.get(&Some(name)) } else { None };
+    let former = match role {
         _ if *row.actions == Actions::Update => visible_texts(row.before.get(attribute)),
         Some(role) if attribute == "policy_arns" => visible_texts(role.before.get("managed_policy_arns")),
         Some(role) => {

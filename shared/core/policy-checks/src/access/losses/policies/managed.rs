@@ -44,7 +44,8 @@ impl<'m, 'r> ManagedPolicies<'m, 'r> {
         let mut policies = Self { all: BTreeMap::new(), addresses: BTreeMap::new(), has_unclear_attachment: false };
         for row in rows {
             let Some((_, text, name)) = MANAGED.into_iter().find(|(kind, ..)| *kind == row.kind) else { continue };
-            let place = row.place(Some(text)).filter(|_| *row.actions != Actions::Update || row.updates(text));
+            let keeps_text = *row.actions == Actions::Update && !row.updates(text);
+            let place = if keeps_text { None } else { row.place(Some(text)) };
             let sides = [&row.before, &row.after].map(|side| Grant::parse(side.get(text)));
             policies.all.insert(row.address, ManagedPolicy { row, place, sides, attachment_count: 0 });
             policies.addresses.extend(row.before.get(name).text().map(|name| (name, row.address)));
