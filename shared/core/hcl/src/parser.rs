@@ -40,7 +40,7 @@ pub fn parse_template(bytes: &[u8], line: usize) -> ParseResult<Expression> {
 
 /// Parses a JSON string that has one expression, and starts at `line`.
 pub(crate) fn parse_expression(text: &str, line: usize) -> ParseResult<Expression> {
-    let mut parser = Parser { ignores_newlines: true, ..Parser::new(text.as_bytes(), line) };
+    let mut parser = Parser { newlines: Newlines::Skip, ..Parser::new(text.as_bytes(), line) };
     let expression = parser.parse_expression()?;
     if parser.lookahead().rest.is_empty() { Ok(expression) } else { parser.fail("the end of a string") }
 }
@@ -59,8 +59,14 @@ struct Parser<'a> {
     offset: usize,
     line: usize,
     depth: usize,
-    /// Whether a newline counts as whitespace. In bodies and objects it ends a value.
-    ignores_newlines: bool,
+    newlines: Newlines,
+}
+
+/// Whether a newline counts as whitespace. In bodies and objects it ends a value.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Newlines {
+    Skip,
+    Keep,
 }
 
 const fn is_identifier_byte(byte: u8) -> bool {
@@ -70,7 +76,7 @@ const fn is_identifier_byte(byte: u8) -> bool {
 /// Tokens.
 impl<'a> Parser<'a> {
     const fn new(rest: &'a [u8], line: usize) -> Self {
-        Self { rest, offset: 0, line, depth: 0, ignores_newlines: false }
+        Self { rest, offset: 0, line, depth: 0, newlines: Newlines::Keep }
     }
 
     const fn fail<T>(&self, expected: &'static str) -> ParseResult<T> {
@@ -103,11 +109,11 @@ impl<'a> Parser<'a> {
     }
 
     /// Skips whitespace and comments.
-    fn skip_trivia(&mut self, skip_newlines: bool) {
+    fn skip_trivia(&mut self, newlines: Newlines) {
         loop {
             match self.rest {
                 [b' ' | b'\t' | b'\r', ..] => self.advance_while(|byte| matches!(byte, b' ' | b'\t' | b'\r')),
-                [b'\n', ..] if skip_newlines => self.advance(1),
+                [b'\n', ..] if newlines == Newlines::Skip => self.advance(1),
                 [b'#', ..] | [b'/', b'/', ..] => self.advance_while(|byte| byte != b'\n'),
                 [b'/', b'*', rest @ ..] => match rest.windows(2).position(|two| two == b"*/") {
                     Some(length) => self.advance(length + 4),
@@ -120,7 +126,7 @@ impl<'a> Parser<'a> {
 
     /// Returns a copy of the parser, positioned at the next token.
     fn lookahead(mut self) -> Self {
-        self.skip_trivia(self.ignores_newlines);
+        self.skip_trivia(self.newlines);
         self
     }
 
@@ -169,18 +175,18 @@ impl<'a> Parser<'a> {
     }
 
     /// Runs `read` one nesting level deeper.
-    fn descend<T>(&mut self, ignores_newlines: bool, read: impl FnOnce(&mut Self) -> ParseResult<T>) -> ParseResult<T> {
+    fn descend<T>(&mut self, newlines: Newlines, read: impl FnOnce(&mut Self) -> ParseResult<T>) -> ParseResult<T> {
         if self.depth >= MAX_NESTING_LEVELS {
             return self.fail("at most 128 levels of nesting");
         }
 
         let outer = *self;
         self.depth += 1;
-        self.ignores_newlines = ignores_newlines;
+        self.newlines = newlines;
 
         let result = read(self);
         self.depth = outer.depth;
-        self.ignores_newlines = outer.ignores_newlines;
+        self.newlines = outer.newlines;
         result
     }
 }
@@ -191,7 +197,7 @@ impl Parser<'_> {
         let mut body = Body::default();
         let mut keys = BTreeSet::new();
         loop {
-            self.skip_trivia(true);
+            self.skip_trivia(Newlines::Skip);
             if matches!(self.rest, [] | [b'}', ..]) {
                 return Ok(body);
             }
@@ -214,7 +220,7 @@ impl Parser<'_> {
                 });
             } else {
                 let labels = self.parse_labels()?;
-                let inner = self.descend(false, Self::parse_body)?;
+                let inner = self.descend(Newlines::Keep, Self::parse_body)?;
                 self.require("`}`")?;
                 body.blocks.push(Block { kind: name, labels, body: inner, line, span: start..self.offset });
             }
@@ -252,7 +258,7 @@ impl Parser<'_> {
             return Ok(condition);
         }
 
-        self.descend(self.ignores_newlines, |parser| {
+        self.descend(self.newlines, |parser| {
             let then = parser.parse_expression()?;
             parser.require("`:`")?;
             let otherwise = parser.parse_expression()?;
@@ -263,11 +269,11 @@ impl Parser<'_> {
     fn parse_operand(&mut self) -> ParseResult<Expression> {
         *self = self.lookahead();
         if self.take("!") {
-            let operand = self.descend(self.ignores_newlines, Self::parse_operand)?;
+            let operand = self.descend(self.newlines, Self::parse_operand)?;
             return Ok(Expression::Operation(Operator::Not, vec![operand]));
         }
         if self.take("-") {
-            return Ok(match self.descend(self.ignores_newlines, Self::parse_operand)? {
+            return Ok(match self.descend(self.newlines, Self::parse_operand)? {
                 Expression::Number(digits) if !digits.starts_with('-') => Expression::Number(format!("-{digits}")),
                 operand => Expression::Operation(Operator::Other, vec![operand]),
             });
@@ -284,7 +290,7 @@ impl Parser<'_> {
         let mut keys = Vec::new();
         while !self.lookahead().rest.starts_with(b"...") {
             if self.eat("[") {
-                keys.push(self.descend(true, Self::parse_bracket_key)?);
+                keys.push(self.descend(Newlines::Skip, Self::parse_bracket_key)?);
             } else if self.eat(".") {
                 keys.push(self.parse_dot_key()?);
             } else {
@@ -324,11 +330,11 @@ impl Parser<'_> {
         } else if self.take("<<") {
             self.parse_heredoc()
         } else if self.take("(") {
-            self.descend(true, Self::parse_parenthesized)
+            self.descend(Newlines::Skip, Self::parse_parenthesized)
         } else if self.take("[") {
-            self.descend(true, Self::parse_array)
+            self.descend(Newlines::Skip, Self::parse_array)
         } else if self.take("{") {
-            self.descend(true, Self::parse_object)
+            self.descend(Newlines::Skip, Self::parse_object)
         } else {
             match self.rest.first() {
                 Some(b'0'..=b'9') => self.parse_number().map(Expression::Number),
@@ -347,7 +353,7 @@ impl Parser<'_> {
         }
 
         if self.eat("(") {
-            let (arguments, expands) = self.descend(true, |parser| parser.parse_items("`)`"))?;
+            let (arguments, expands) = self.descend(Newlines::Skip, |parser| parser.parse_items("`)`"))?;
             return Ok(Expression::Call(Box::new(FunctionCall {
                 name,
                 arguments,
@@ -387,10 +393,10 @@ impl Parser<'_> {
             return self.parse_for("`}`");
         }
 
-        self.ignores_newlines = false;
+        self.newlines = Newlines::Keep;
         let mut fields = Vec::new();
         loop {
-            self.skip_trivia(true);
+            self.skip_trivia(Newlines::Skip);
             if self.take("}") {
                 return Ok(Expression::Object(fields));
             }
@@ -545,7 +551,7 @@ impl Parser<'_> {
                 before.truncate(before.trim_end().len());
             }
 
-            let token = self.descend(true, |parser| {
+            let token = self.descend(Newlines::Skip, |parser| {
                 let token = if is_value {
                     TemplateToken::Value(parser.parse_expression()?)
                 } else {

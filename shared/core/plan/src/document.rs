@@ -170,6 +170,89 @@ pub struct PlanDocument<'a> {
     errored: bool,
 }
 
+/// What has been read of a document so far.
+#[derive(Default)]
+struct Sections<'a> {
+    has_format: bool,
+    /// States, provider schemas and plans all have a format version. Only a plan has one of the sections that set this.
+    is_plan: bool,
+    is_state: bool,
+    errored: bool,
+    planned: PlannedChanges<'a>,
+    additions: Additions<'a>,
+    origin: Option<ReadOrigin<'a>>,
+    former_secrets: Option<FormerSecrets>,
+    proofs: Option<Proofs>,
+    predictions: Predictions,
+    text_origins: TextOrigins,
+    new_attributes: Option<NewAttributes>,
+    sources: Sources<'a>,
+    facts: GuardFacts<'a>,
+}
+
+impl<'a> Sections<'a> {
+    fn read(&mut self, name: &str, r: &mut Reader<'a>) -> ReadResult<()> {
+        self.is_plan |= matches!(name, "resource_changes" | "output_changes" | "planned_values" | "configuration");
+        self.is_state |= matches!(name, "values" | "lineage");
+        match name {
+            "format_version" => {
+                check_format_version(r)?;
+                self.has_format = true;
+                Ok(())
+            }
+            "errored" => {
+                self.errored = r.bool()?;
+                Ok(())
+            }
+            "resource_changes" => self.planned.read_rows(r, &mut self.facts),
+            "output_changes" => self.planned.read_outputs(r),
+            "variables" => r.source_of(Reader::skip).map(|text| self.sources.variables = text),
+            "prior_state" => {
+                self.facts.has_state = true;
+                self.sources.read_state(r)
+            }
+            "configuration" => r
+                .source_of(|r| self.facts.read_configuration(r, &mut self.sources.declared_variables))
+                .map(|text| self.sources.configuration = text),
+            ORIGIN_SECTION => {
+                self.origin = Some(ReadOrigin::read(r)?);
+                Ok(())
+            }
+            FORMER_SECTION => {
+                self.former_secrets = Some(r.typed("a list of former secrets in an unknown format")?);
+                Ok(())
+            }
+            PROOFS_SECTION => {
+                self.proofs = Some(r.typed("a list of reference proofs in an unknown format")?);
+                Ok(())
+            }
+            INPUTS_SECTION => r.source_of(Reader::skip).map(|text| self.sources.inputs = text),
+            PREDICTIONS_SECTION => {
+                self.predictions = serde_json::from_str(r.source_of(Reader::skip)?).unwrap_or_default();
+                Ok(())
+            }
+            TEXT_ORIGINS_SECTION => {
+                self.text_origins = r.typed("a list of public texts in an unknown format")?;
+                Ok(())
+            }
+            NEW_ATTRIBUTES_SECTION => {
+                self.new_attributes = Some(r.typed("a list of new attributes in an unknown format")?);
+                Ok(())
+            }
+            other => match ADDITIONS.into_iter().find(|section| *section == other) {
+                Some(section) => {
+                    if !self.additions.read_section(section, r)? {
+                        self.facts.set_not_understood(section);
+                    }
+                    Ok(())
+                }
+                None => self.facts.read_section(other, r),
+            },
+        }
+        .map_err(|error| if is_section(name) { error.within(name) } else { error })
+    }
+}
+
 impl<'a> PlanDocument<'a> {
     /// Reads the engine's machine-readable plan (`show -json`), of format version 1.
     ///
@@ -181,108 +264,34 @@ impl<'a> PlanDocument<'a> {
     /// [`DocumentError::NameTooLong`] if the name of a resource is over its limit.
     pub fn parse_untrusted(bytes: &'a [u8]) -> Result<Self, DocumentError> {
         let mut reader = Reader::new(bytes)?;
-        let mut has_format = false;
-        // States, provider schemas and plans all have a format version. Only a plan has one of these sections.
-        let mut is_plan = false;
-        let mut is_state = false;
-        let mut errored = false;
-        let mut planned = PlannedChanges::default();
-        let mut additions = Additions::default();
-        let mut origin = None;
-        let mut former_secrets = None;
-        let mut proofs = None;
-        let mut predictions = Predictions::default();
-        let mut text_origins = TextOrigins::default();
-        let mut new_attributes = None;
-        let mut sources = Sources::default();
-        let mut facts = GuardFacts::default();
-        reader.object(|r, key| {
-            let name = key.as_ref();
-            is_plan |= matches!(name, "resource_changes" | "output_changes" | "planned_values" | "configuration");
-            is_state |= matches!(name, "values" | "lineage");
-            match name {
-                "format_version" => {
-                    check_format_version(r)?;
-                    has_format = true;
-                    Ok(())
-                }
-                "errored" => {
-                    errored = r.bool()?;
-                    Ok(())
-                }
-                "resource_changes" => planned.read_rows(r, &mut facts),
-                "output_changes" => planned.read_outputs(r),
-                "variables" => r.source_of(Reader::skip).map(|text| sources.variables = text),
-                "prior_state" => {
-                    facts.has_state = true;
-                    sources.read_state(r)
-                }
-                "configuration" => r
-                    .source_of(|r| facts.read_configuration(r, &mut sources.declared_variables))
-                    .map(|text| sources.configuration = text),
-                ORIGIN_SECTION => {
-                    origin = Some(ReadOrigin::read(r)?);
-                    Ok(())
-                }
-                FORMER_SECTION => {
-                    former_secrets = Some(r.typed("a list of former secrets in an unknown format")?);
-                    Ok(())
-                }
-                PROOFS_SECTION => {
-                    proofs = Some(r.typed("a list of reference proofs in an unknown format")?);
-                    Ok(())
-                }
-                INPUTS_SECTION => r.source_of(Reader::skip).map(|text| sources.inputs = text),
-                PREDICTIONS_SECTION => {
-                    predictions = serde_json::from_str(r.source_of(Reader::skip)?).unwrap_or_default();
-                    Ok(())
-                }
-                TEXT_ORIGINS_SECTION => {
-                    text_origins = r.typed("a list of public texts in an unknown format")?;
-                    Ok(())
-                }
-                NEW_ATTRIBUTES_SECTION => {
-                    new_attributes = Some(r.typed("a list of new attributes in an unknown format")?);
-                    Ok(())
-                }
-                other => match ADDITIONS.into_iter().find(|section| *section == other) {
-                    Some(section) => {
-                        if !additions.read_section(section, r)? {
-                            facts.set_not_understood(section);
-                        }
-                        Ok(())
-                    }
-                    None => facts.read_section(other, r),
-                },
-            }
-            .map_err(|error| if is_section(name) { error.within(name) } else { error })
-        })?;
+        let mut sections = Sections::default();
+        reader.object(|r, key| sections.read(key.as_ref(), r))?;
         reader.end()?;
         let not_a_plan = |problem| Err(DocumentError::Unparseable { problem, offset: 0, path: String::new() });
-        if is_state {
+        if sections.is_state {
             return not_a_plan("a state instead of a plan");
         }
-        if !has_format {
+        if !sections.has_format {
             return Err(DocumentError::FormatUnsupported);
         }
-        if !is_plan {
+        if !sections.is_plan {
             return not_a_plan("a JSON document that is not a plan");
         }
         Ok(Self {
             json: bytes,
             added_marks: AddedMarks::default(),
-            planned,
-            additions,
-            origin,
-            former_secrets,
-            proofs,
-            predictions,
-            text_origins,
-            new_attributes,
+            planned: sections.planned,
+            additions: sections.additions,
+            origin: sections.origin,
+            former_secrets: sections.former_secrets,
+            proofs: sections.proofs,
+            predictions: sections.predictions,
+            text_origins: sections.text_origins,
+            new_attributes: sections.new_attributes,
             dynamic_blocks: None,
-            facts,
-            sources,
-            errored,
+            facts: sections.facts,
+            sources: sections.sources,
+            errored: sections.errored,
         })
     }
 

@@ -47,12 +47,19 @@ fn finding(subject: SubjectKey<'_>, users: Vec<String>) -> Finding {
 /// The type and the id of an object.
 type Identity = (String, String);
 
+/// An object that a plan destroys or disables.
+struct RemovedObject {
+    address: String,
+    deposed: Option<String>,
+    identity: Option<Identity>,
+}
+
 /// What one plan takes away, and what its resources mention. It has only visible values and redacted addresses.
 #[derive(Default)]
 pub struct PlanUsage {
     account: Option<String>,
-    /// The destroyed and the disabled objects with their deposed keys. `names` refers to them by position.
-    removed: Vec<(String, Option<String>, Option<Identity>)>,
+    /// `names` refers to them by position.
+    removed: Vec<RemovedObject>,
     names: Names,
     managed: BTreeSet<Identity>,
     mentions: Vec<(String, Mentions)>,
@@ -79,7 +86,11 @@ impl PlanUsage {
                 !plangate_catalog::is_disposable(&row.kind) && !plangate_catalog::has_foreign_arn(&row.kind);
             if (row.actions.destroys() && can_be_used) || disabled.contains(&row.object()) {
                 usage.names.add(usage.removed.len(), &row.kind, &excerpt.attributes);
-                usage.removed.push((address.clone(), row.object().1.map(str::to_owned), identity(&excerpt)));
+                usage.removed.push(RemovedObject {
+                    address: address.clone(),
+                    deposed: row.object().1.map(str::to_owned),
+                    identity: identity(&excerpt),
+                });
             }
             if remains(row) {
                 usage.mentions.push((address, Mentions::new(&excerpt.attributes)));
@@ -95,13 +106,23 @@ fn identity(resource: &Excerpt<'_>) -> Option<Identity> {
     Some((resource.kind.to_string(), id.text()?.to_owned()))
 }
 
+/// A removed object among those of all plans.
+struct OwnedObject<'p> {
+    /// The position of its plan.
+    owner: usize,
+    account: Option<&'p String>,
+    removed: &'p RemovedObject,
+}
+
 /// Returns the findings of each named plan about users in the others.
 pub fn in_other_plans(plans: &[(&str, &PlanUsage)]) -> Vec<Vec<Finding>> {
     let (mut names, mut objects) = (Names::default(), Vec::new());
     for (owner, (_, plan)) in plans.iter().enumerate() {
         names.extend(&plan.names, objects.len());
-        objects.extend(plan.removed.iter().map(|(address, deposed, identity)| {
-            (owner, plan.account.as_ref(), (address.as_str(), deposed.as_deref()), identity)
+        objects.extend(plan.removed.iter().map(|removed| OwnedObject {
+            owner,
+            account: plan.account.as_ref(),
+            removed,
         }));
     }
 
@@ -112,13 +133,13 @@ pub fn in_other_plans(plans: &[(&str, &PlanUsage)]) -> Vec<Vec<Finding>> {
     {
         // Each environment has its own role `app`.
         let may_be_meant = |object: usize| {
-            objects.get(object).is_some_and(|(_, account, ..)| {
+            objects.get(object).is_some_and(|OwnedObject { account, .. }| {
                 account.zip(plan.account.as_ref()).is_none_or(|(one, other)| one == other)
             })
         };
         let is_foreign = |object: &usize| {
-            objects.get(*object).is_some_and(|(owner, .., identity)| {
-                *owner != index && identity.as_ref().is_none_or(|one| !plan.managed.contains(one))
+            objects.get(*object).is_some_and(|OwnedObject { owner, removed, .. }| {
+                *owner != index && removed.identity.as_ref().is_none_or(|one| !plan.managed.contains(one))
             })
         };
 
@@ -131,10 +152,10 @@ pub fn in_other_plans(plans: &[(&str, &PlanUsage)]) -> Vec<Vec<Finding>> {
 
     let mut findings = vec![Vec::new(); plans.len()];
     for (object, users) in users {
-        if let Some((own, subject)) =
-            objects.get(object).and_then(|(owner, _, subject, _)| Some((findings.get_mut(*owner)?, *subject)))
+        if let Some(OwnedObject { owner, removed, .. }) = objects.get(object)
+            && let Some(own) = findings.get_mut(*owner)
         {
-            own.push(finding(subject, users));
+            own.push(finding((removed.address.as_str(), removed.deposed.as_deref()), users));
         }
     }
     findings

@@ -17,8 +17,15 @@ use crate::steadiness::is_pure;
 /// The most variables, locals, outputs and blocks that one value may reach.
 const MAX_THINGS: usize = 10_000;
 
-/// The key of a module, the name of something in it, and the attribute that is read. An empty one stands for all.
-type Thing = (String, String, String);
+/// A variable, local, output or block that a value reaches.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Thing {
+    /// The key of its module.
+    module: String,
+    name: String,
+    /// The attribute that is read. An empty one stands for all.
+    attribute: String,
+}
 
 /// For each of the `places`, an address and an attribute, its digest. There is none if the value can depend on a secret, because a
 /// digest would let people guess that, or on anything but the files and the plan.
@@ -79,7 +86,7 @@ impl<'p> Walk<'_, 'p> {
         (!self.sources.has_secret(text) && find_credentials(text).is_empty()).then_some(())
     }
 
-    fn add_thing(&mut self, (module, name, attribute): &Thing) -> Option<()> {
+    fn add_thing(&mut self, Thing { module, name, attribute }: &Thing) -> Option<()> {
         self.write(&format!("{module}:{name}:{attribute}"))?;
         let definition = self.definition(module, name).filter(|definition| !is_secret(definition))?;
         match name.split_once('.')? {
@@ -88,7 +95,11 @@ impl<'p> Walk<'_, 'p> {
                 let inner = if module.is_empty() { call.to_owned() } else { format!("{module}.{call}") };
                 let outputs = self.sources.modules.get(&inner)?.definitions_of("output").map(Definition::label);
                 let read = outputs.filter(|output| attribute.is_empty() || output == attribute);
-                self.open.extend(read.map(|output| (inner.clone(), format!("output.{output}"), String::new())));
+                self.open.extend(read.map(|output| Thing {
+                    module: inner.clone(),
+                    name: format!("output.{output}"),
+                    attribute: String::new(),
+                }));
                 self.add_arguments(module, definition, "count")
             }
             ("var", variable) => self.add_variable(module, definition, variable),
@@ -218,7 +229,7 @@ impl<'p> Walk<'_, 'p> {
         let attribute = keys.get(position).and_then(|key| key.as_ref()?.as_str());
         let has_attributes = !name.starts_with("local.") && !name.starts_with("var.");
         let attribute = if has_attributes { attribute.unwrap_or_default() } else { "" };
-        self.open.push((module.to_owned(), name, attribute.to_owned()));
+        self.open.push(Thing { module: module.to_owned(), name, attribute: attribute.to_owned() });
         Some(())
     }
 }

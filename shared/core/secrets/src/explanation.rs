@@ -142,7 +142,7 @@ impl Explainer<'_> {
     }
 
     fn explain_copy(&self, address: &str, path: &str, values: [Option<&Value<'_>>; 2]) -> Option<RedactionReason> {
-        let (cause, location, secret) = self.find_origin(values)?;
+        let SecretOrigin { cause, location, secret } = self.find_origin(values)?;
 
         // For most marked values, only the resource is known so far.
         let mut attribute = None;
@@ -172,14 +172,16 @@ impl Explainer<'_> {
         let literal = texts
             .flat_map(|text| self.search.index.long.find_iter(text.as_bytes()).flatten().filter_map(|at| text.get(at)));
         let literal = BTreeSet::from_iter(literal);
-        let copied = self.search.origins.iter().filter(|(.., secret)| literal.contains(secret.text.as_str()));
-        if let found @ Some(_) = copied.min_by_key(|(cause, location, _)| (location.is_empty(), cause, location)) {
+        let copied = self.search.origins.iter().filter(|origin| literal.contains(origin.secret.text.as_str()));
+        if let found @ Some(_) =
+            copied.min_by_key(|SecretOrigin { cause, location, .. }| (location.is_empty(), cause, location))
+        {
             return found;
         }
 
         // An encoded copy is found by bisection, because each search is expensive to build.
         let has_copy = |origins: &[&SecretOrigin]| {
-            let search = SecretSearch::from_texts(&Vec::from_iter(origins.iter().map(|(.., secret)| secret.clone())));
+            let search = SecretSearch::from_texts(&Vec::from_iter(origins.iter().map(|origin| origin.secret.clone())));
             values.iter().flatten().any(|value| search.is_in_value(value))
         };
         let mut origins = Vec::from_iter(BTreeSet::from_iter(self.search.origins.iter()));

@@ -24,7 +24,7 @@ use crate::set::exceptions::{is_arn, is_exempt};
 use crate::set::parts::is_word;
 use crate::sources::remote_state::RemoteOutputRule;
 use crate::sources::{CollectedSecrets, SecretSources};
-use crate::taint::{ComputedPlaces, Configuration, TaintAnalysis, TaintSources};
+use crate::taint::{ComputedPlaces, Configuration, EngineMarks, TaintAnalysis, TaintSources};
 
 /// The inputs of [`find_secrets`]. Each one reveals further secrets.
 #[derive(Default)]
@@ -86,7 +86,7 @@ pub fn find_secrets(policy: &RedactionPolicy, mut inputs: SecretInputs<'_, '_, '
     let configuration = inputs.configuration;
     let analyze = |sources: &TaintSources| {
         configuration
-            .map(|files| TaintAnalysis::run(files, sources, false).with_default_tags(files, sources))
+            .map(|files| TaintAnalysis::run(files, sources, EngineMarks::Ignore).with_default_tags(files, sources))
             .unwrap_or_default()
     };
     let mut taint_sources = TaintSources::default();
@@ -215,7 +215,7 @@ impl FoundSecrets {
         plan: Option<&PlanDocument<'_>>,
     ) -> MessageFilter {
         let mut unmarked = std::mem::take(&mut self.analysis.blocks);
-        let marked = TaintAnalysis::run(configuration, &self.taint_sources, true);
+        let marked = TaintAnalysis::run(configuration, &self.taint_sources, EngineMarks::Follow);
 
         // The apply can print a result that is unknown in the plan before any state has it.
         if let Some(plan) = plan {
@@ -225,7 +225,9 @@ impl FoundSecrets {
                     unmarked.all.insert(block_of_address(&row.address));
                 }
             }
-            unmarked.scripts.extend(TaintAnalysis::run(configuration, &self.taint_sources, false).blocks.scripts);
+            unmarked
+                .scripts
+                .extend(TaintAnalysis::run(configuration, &self.taint_sources, EngineMarks::Ignore).blocks.scripts);
         }
 
         let fields = self.texts.iter().flat_map(|secret| marked.selected_fields(&secret.text));
@@ -358,7 +360,8 @@ fn add_unsearched_results(
         }
 
         let attributes = object.change(|_| true).before.unwrap_or(Value::Null);
-        let places = places.get_or_insert_with(|| TaintAnalysis::run(configuration, taint_sources, true).places);
+        let places =
+            places.get_or_insert_with(|| TaintAnalysis::run(configuration, taint_sources, EngineMarks::Follow).places);
         let results = attributes.fields().iter().filter(|(name, value)| {
             object.sensitive.field(name).is_clear()
                 && value.texts().any(|text| unsearched.iter().any(|arn| text.contains(arn)))

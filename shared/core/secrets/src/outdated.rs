@@ -10,7 +10,7 @@ use plangate_plan::value::Value;
 
 use crate::set::exceptions::has_public_form;
 use crate::sources::remote_state::is_remote_state;
-use crate::taint::{Configuration, TaintAnalysis, TaintSources};
+use crate::taint::{Configuration, EngineMarks, TaintAnalysis, TaintSources};
 
 /// Returns the old texts of the attributes that have no known new value, as far as they depend on a redacted output or on one of the
 /// `rendering_blocks`.
@@ -25,7 +25,7 @@ pub(crate) fn find_outdated(
     let whole = rendering_blocks.iter().filter(|block| is_data_source(block)).cloned().chain(deferred);
 
     let sources = copies.to_computed(|block| type_of_address(block).is_some_and(is_remote_state), whole);
-    let places = TaintAnalysis::run(configuration, &sources, false).places;
+    let places = TaintAnalysis::run(configuration, &sources, EngineMarks::Ignore).places;
 
     let mut found = BTreeSet::new();
     for row in rows {

@@ -52,8 +52,13 @@ impl SensitiveText {
     }
 }
 
-/// The cause and the location of a secret, and the secret.
-pub(crate) type SecretOrigin = (SecretCause, String, SensitiveText);
+/// A secret with its cause and its location. The order of the fields makes the plainest cause sort first.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct SecretOrigin {
+    pub(crate) cause: SecretCause,
+    pub(crate) location: String,
+    pub(crate) secret: SensitiveText,
+}
 
 /// The compiled patterns of a search.
 #[derive(Default)]

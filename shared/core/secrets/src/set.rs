@@ -209,7 +209,9 @@ impl<'d> SecretSet<'d> {
         self.visit(|part| {
             let is_part_of_marked = part.origin == SecretCause::Marked && !self.is_marked(part.text);
             let cause = if is_part_of_marked { SecretCause::Contained } else { part.origin };
-            origins.extend(part.is_searched.then(|| (cause, part.location.to_owned(), part.to_text())));
+            if part.is_searched {
+                origins.push(SecretOrigin { cause, location: part.location.to_owned(), secret: part.to_text() });
+            }
         });
         origins
     }

@@ -80,9 +80,17 @@ pub(crate) struct TaintAnalysis {
     variables: BTreeSet<String>,
 }
 
+/// Whether an analysis also follows what the engine marks by itself.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum EngineMarks {
+    Follow,
+    Ignore,
+}
+
 impl TaintAnalysis {
-    /// Follows workspace secrets and the `sources`. With `follows_marks`, it also follows what the engine marks by itself.
-    pub(crate) fn run(configuration: &Configuration, sources: &TaintSources, follows_marks: bool) -> Self {
+    /// Follows workspace secrets and the `sources`.
+    pub(crate) fn run(configuration: &Configuration, sources: &TaintSources, marks: EngineMarks) -> Self {
+        let follows_marks = marks == EngineMarks::Follow;
         if !follows_marks && configuration.secret_variables.is_empty() && sources.is_empty() {
             return Self::default();
         }
@@ -137,7 +145,7 @@ impl TaintAnalysis {
             return self;
         }
 
-        let places = Self::run(configuration, sources, true).places.blocks;
+        let places = Self::run(configuration, sources, EngineMarks::Follow).places.blocks;
         let providers =
             configuration.modules.iter().filter_map(|module| places.get(&format!("{}provider", module.prefix)));
         let tags: Taint = providers.map(|provider| provider.field("default_tags").field("tags")).collect();

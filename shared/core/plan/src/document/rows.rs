@@ -274,7 +274,8 @@ pub(super) fn read_row<'a>(
         other => details.read_field(other, r),
     })?;
     let missing = |problem| reader.error(problem);
-    let ((actions, masks, sides), json) = change.ok_or_else(|| missing("an entry without `change`, ending"))?;
+    let (ReadChange { actions, masks, sides }, json) =
+        change.ok_or_else(|| missing("an entry without `change`, ending"))?;
     if [sides.before, sides.after].into_iter().flatten().any(has_long_name) {
         return Err(reader.error(LONG_NAME));
     }
@@ -297,7 +298,11 @@ fn has_long_name(side: RawValue<'_>) -> bool {
         && names().is_ok_and(|names| names.texts().any(|name| name.len() > MAX_NAME_BYTES))
 }
 
-type ReadChange<'a> = (Actions, Option<Box<Masks<'a>>>, RawSides<'a>);
+struct ReadChange<'a> {
+    actions: Actions,
+    masks: Option<Box<Masks<'a>>>,
+    sides: RawSides<'a>,
+}
 
 fn read_change<'a>(
     reader: &mut Reader<'a>,
@@ -318,7 +323,7 @@ fn read_change<'a>(
     })?;
     let actions = actions.ok_or_else(|| reader.error("a change without `actions`, ending"))?;
     let clear = [&masks.before_sensitive, &masks.after_sensitive, &masks.after_unknown].iter().all(|m| m.is_clear());
-    Ok((actions, (!clear).then(|| Box::new(masks)), sides))
+    Ok(ReadChange { actions, masks: (!clear).then(|| Box::new(masks)), sides })
 }
 
 fn read_output<'a>(reader: &mut Reader<'a>, name: Cow<'a, str>) -> ReadResult<OutputRow<'a>> {

@@ -21,6 +21,7 @@ pub(super) use compare::{beyond, widens};
 pub(super) use gains::{gains, lockout, new_callers};
 pub(super) use losses::{LossContext, allows_all, ends_full_access, is_person, losses, new_denials};
 pub(super) use name_set::Unclear;
+pub(super) use policy::Effect;
 pub(crate) use policy::IamPolicy;
 pub(super) use reductions::reductions;
 pub(crate) use requests::{Caller, Request, Ruling};

@@ -17,7 +17,7 @@ use crate::sentence::{Sentence, say};
 use crate::subject::Subjects;
 
 pub(super) fn plan_roles_to_check(document: &PlanDocument<'_>) -> BTreeSet<String> {
-    creations(document).map(|(_, role, _)| role).collect()
+    creations(document).map(|creation| creation.role).collect()
 }
 
 pub(super) fn check(document: &PlanDocument<'_>, budget: &StepBudget, findings: &mut Vec<Finding>) {
@@ -28,7 +28,7 @@ pub(super) fn check(document: &PlanDocument<'_>, budget: &StepBudget, findings: 
 
     let roles = readable_roles(document);
     let rows = Subjects::new(&document.planned().rows);
-    for (row, role, action) in creations {
+    for Creation { row, role, action } in creations {
         let Some(role) = roles.get(role.as_str()) else { continue };
         let is_unlisted = |arn: String| !role.policies.may_allow_on(action, &arn, &budget.another());
         if role.obstacle(action, budget).is_some() || secret_arn(document, &rows, row).is_some_and(is_unlisted) {
@@ -39,12 +39,19 @@ pub(super) fn check(document: &PlanDocument<'_>, budget: &StepBudget, findings: 
     }
 }
 
-/// Each new resource whose refresh needs an action, with the key of its plan role.
-fn creations<'p, 'd>(document: &'p PlanDocument<'d>) -> impl Iterator<Item = (&'p Row<'d>, String, &'static str)> {
+/// A new resource whose refresh needs an action.
+struct Creation<'p, 'd> {
+    row: &'p Row<'d>,
+    /// The key of its plan role.
+    role: String,
+    action: &'static str,
+}
+
+fn creations<'p, 'd>(document: &'p PlanDocument<'d>) -> impl Iterator<Item = Creation<'p, 'd>> {
     let created = document.planned().rows.iter().filter(|row| row.actions == Actions::Create);
     created.filter_map(|row| {
         let action = need_of(&row.kind)?.action.as_deref()?;
-        Some((row, format!("{PLAN_ROLE_PREFIX}{}", role_of(document, row)?), action))
+        Some(Creation { row, role: format!("{PLAN_ROLE_PREFIX}{}", role_of(document, row)?), action })
     })
 }
 

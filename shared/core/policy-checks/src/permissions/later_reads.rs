@@ -24,17 +24,24 @@ use crate::subject::{Resource, Subjects};
 const MAX_NAMED_ENTRIES: usize = 10;
 const GUIDE: &str = "docs/guides/permissions.md#let-plans-read-data";
 
-/// Each resource that later plans will read for the first time, with the key of its plan role.
-fn readers<'p, 'd>(document: &'p PlanDocument<'d>) -> impl Iterator<Item = (&'p Row<'d>, DataKind, String)> {
+/// A resource that later plans will read for the first time.
+struct DataReader<'p, 'd> {
+    row: &'p Row<'d>,
+    kind: DataKind,
+    /// The key of its plan role.
+    role: String,
+}
+
+fn readers<'p, 'd>(document: &'p PlanDocument<'d>) -> impl Iterator<Item = DataReader<'p, 'd>> {
     let new = document.planned().rows.iter().filter(|row| row.actions.creates() || row.actions == Actions::Read);
     new.filter_map(|row| {
         let kind = plan_needs().data_kind(&row.kind)?;
-        Some((row, kind, format!("{PLAN_ROLE_PREFIX}{}", role_of(document, row)?)))
+        Some(DataReader { row, kind, role: format!("{PLAN_ROLE_PREFIX}{}", role_of(document, row)?) })
     })
 }
 
 pub(super) fn plan_roles_to_check(document: &PlanDocument<'_>) -> BTreeSet<String> {
-    readers(document).map(|(.., role)| role).collect()
+    readers(document).map(|reader| reader.role).collect()
 }
 
 pub(super) fn check(document: &PlanDocument<'_>, budget: &StepBudget, findings: &mut Vec<Finding>) {
@@ -45,7 +52,7 @@ pub(super) fn check(document: &PlanDocument<'_>, budget: &StepBudget, findings: 
 
     let roles = readable_roles(document);
     let rows = Subjects::new(&document.planned().rows);
-    for (row, kind, role) in readers {
+    for DataReader { row, kind, role } in readers {
         let Some(role) = roles.get(role.as_str()) else { continue };
         let Some(after) = row.excerpt(|name| DataKind::ARGUMENTS.contains(&name)).after else { continue };
         let referred = |name: &str| {

@@ -214,7 +214,7 @@ impl Verifier {
         if let (Chain::Run(_), Some(at)) = (chain, walk.began_at) {
             self.runs.insert(name.clone(), at);
         }
-        if let Some((seq, source, fault)) = found {
+        if let Some(Wrong { seq, source, fault }) = found {
             self.ledger_broken |= matches!(chain, Chain::Workspace(_));
             self.runs.entry(name.clone()).or_insert(self.began);
             self.find(&name, seq, source, fault);
@@ -262,8 +262,13 @@ impl Verifier {
     }
 }
 
-/// The number of the event, the source and the error.
-type Wrong = (u64, Source, Fault);
+/// The first error of a chain.
+struct Wrong {
+    /// The number of the event.
+    seq: u64,
+    source: Source,
+    fault: Fault,
+}
 
 /// The verification of one chain.
 struct Walk<'a> {
@@ -287,7 +292,7 @@ impl Walk<'_> {
             let at_archive = archive.peek().and_then(|event| event.as_ref().ok()).map(|event| event.seq);
             for (place, source) in [(at_table, Source::Table), (at_archive, Source::Archive)] {
                 if let Some(place) = place.filter(|place| *place < seq) {
-                    return Ok(Some((place, source, Fault::Inserted)));
+                    return Ok(Some(Wrong { seq: place, source, fault: Fault::Inserted }));
                 }
             }
             let ours = |event: &Result<TableEvent, E>| event.as_ref().map_or(true, |event| event.seq == seq);
@@ -298,9 +303,13 @@ impl Walk<'_> {
                 (Some(stored), Some(archived)) => self.both(verifier, seq, &stored, &archived),
                 (Some(stored), None) => self.stored_alone(verifier, seq, &stored, at_archive.is_some()),
                 (None, None) if at_table.is_none() && at_archive.is_none() => None,
-                (None, None) => Some((seq, Source::Both, Fault::Missing)),
-                (None, Some(_)) if at_table.is_some() => Some((seq, Source::Table, Fault::Missing)),
-                (None, Some(_)) => Some((seq, Source::Table, Fault::CutOff { teller: Evidence::Archive })),
+                (None, None) => Some(Wrong { seq, source: Source::Both, fault: Fault::Missing }),
+                (None, Some(_)) if at_table.is_some() => {
+                    Some(Wrong { seq, source: Source::Table, fault: Fault::Missing })
+                }
+                (None, Some(_)) => {
+                    Some(Wrong { seq, source: Source::Table, fault: Fault::CutOff { teller: Evidence::Archive } })
+                }
             };
             if wrong.is_some() || (at_table.is_none() && at_archive.is_none()) {
                 return Ok(wrong);
@@ -319,45 +328,47 @@ impl Walk<'_> {
         let theirs = self.read(seq, &archived.event);
         if stored.event == archived.event {
             let envelope = match theirs {
-                Err(misfit) => return Some((seq, Source::Both, misfit.into())),
+                Err(misfit) => return Some(Wrong { seq, source: Source::Both, fault: misfit.into() }),
                 Ok(envelope) => envelope,
             };
             let digest = Digest::of(stored.event.as_bytes());
             if stored.digest != digest.to_string() {
-                return Some((seq, Source::Table, Fault::Changed));
+                return Some(Wrong { seq, source: Source::Table, fault: Fault::Changed });
             }
             if archived.later_versions > 0 {
                 let later_versions = archived.later_versions;
-                return Some((seq, Source::Archive, Fault::Covered { later_versions }));
+                return Some(Wrong { seq, source: Source::Archive, fault: Fault::Covered { later_versions } });
             }
             return self.take(verifier, seq, digest, envelope, Source::Both);
         }
         Some(match (self.read(seq, &stored.event), theirs) {
             (Ok(_), Ok(_)) if stored.digest != Digest::of(stored.event.as_bytes()).to_string() => {
-                (seq, Source::Table, Fault::Changed)
+                Wrong { seq, source: Source::Table, fault: Fault::Changed }
             }
-            (Ok(_), Ok(_)) => (seq, Source::Table, Fault::Rewritten { teller: Evidence::Archive }),
-            (Ok(_), Err(misfit)) => (seq, Source::Archive, misfit.changed()),
-            (Err(misfit), _) => (seq, Source::Table, misfit.changed()),
+            (Ok(_), Ok(_)) => {
+                Wrong { seq, source: Source::Table, fault: Fault::Rewritten { teller: Evidence::Archive } }
+            }
+            (Ok(_), Err(misfit)) => Wrong { seq, source: Source::Archive, fault: misfit.changed() },
+            (Err(misfit), _) => Wrong { seq, source: Source::Table, fault: misfit.changed() },
         })
     }
 
     /// Verifies an event that only the table has. `goes_on` is whether the archive has later events.
     fn stored_alone(&mut self, verifier: &mut Verifier, seq: u64, stored: &TableEvent, goes_on: bool) -> Option<Wrong> {
         let envelope = match self.read(seq, &stored.event) {
-            Err(misfit) => return Some((seq, Source::Table, misfit.into())),
+            Err(misfit) => return Some(Wrong { seq, source: Source::Table, fault: misfit.into() }),
             Ok(envelope) => envelope,
         };
         let digest = Digest::of(stored.event.as_bytes());
         if stored.digest != digest.to_string() {
-            return Some((seq, Source::Table, Fault::Changed));
+            return Some(Wrong { seq, source: Source::Table, fault: Fault::Changed });
         }
         // The table's stream keeps the order of a chain. So a late event cannot be missing alone.
         if goes_on {
-            return Some((seq, Source::Archive, Fault::Missing));
+            return Some(Wrong { seq, source: Source::Archive, fault: Fault::Missing });
         }
         if !verifier.young(envelope.at) {
-            return Some((seq, Source::Archive, Fault::NotArchived));
+            return Some(Wrong { seq, source: Source::Archive, fault: Fault::NotArchived });
         }
         verifier.report.pending += 1;
         self.take(verifier, seq, digest, envelope, Source::Table)
@@ -378,7 +389,7 @@ impl Walk<'_> {
     ) -> Option<Wrong> {
         while let Some(point) = self.points.next_if(|point| point.seq <= seq) {
             if point.seq < seq || point.digest != digest {
-                return Some((point.seq, source, Fault::Rewritten { teller: point.teller }));
+                return Some(Wrong { seq: point.seq, source, fault: Fault::Rewritten { teller: point.teller } });
             }
         }
         self.end = Some(ChainHead { seq, digest });
@@ -394,25 +405,29 @@ impl Walk<'_> {
     fn last(&mut self, head: Option<&str>) -> Option<Wrong> {
         let seq = self.end.as_ref().map_or(0, |end| end.seq);
         if let Some(point) = self.points.next() {
-            return Some((seq + 1, Source::Both, Fault::CutOff { teller: point.teller }));
+            return Some(Wrong { seq: seq + 1, source: Source::Both, fault: Fault::CutOff { teller: point.teller } });
         }
         let told = match head.map(serde_json::from_str::<ChainHead>) {
             None if seq == 0 => return None,
-            None => return Some((seq, Source::End, Fault::Missing)),
+            None => return Some(Wrong { seq, source: Source::End, fault: Fault::Missing }),
             Some(Err(_)) => {
-                return Some((
+                return Some(Wrong {
                     seq,
-                    Source::End,
-                    Fault::Unreadable { why: "it is not a valid record of a chain's last event".to_owned() },
-                ));
+                    source: Source::End,
+                    fault: Fault::Unreadable { why: "it is not a valid record of a chain's last event".to_owned() },
+                });
             }
             Some(Ok(told)) => told,
         };
         match told.seq.cmp(&seq) {
-            std::cmp::Ordering::Greater => Some((seq + 1, Source::Both, Fault::CutOff { teller: Evidence::End })),
-            std::cmp::Ordering::Less => Some((told.seq + 1, Source::End, Fault::BeyondTheEnd)),
+            std::cmp::Ordering::Greater => {
+                Some(Wrong { seq: seq + 1, source: Source::Both, fault: Fault::CutOff { teller: Evidence::End } })
+            }
+            std::cmp::Ordering::Less => {
+                Some(Wrong { seq: told.seq + 1, source: Source::End, fault: Fault::BeyondTheEnd })
+            }
             std::cmp::Ordering::Equal if self.end.as_ref() == Some(&told) => None,
-            std::cmp::Ordering::Equal => Some((seq, Source::End, Fault::Changed)),
+            std::cmp::Ordering::Equal => Some(Wrong { seq, source: Source::End, fault: Fault::Changed }),
         }
     }
 }

@@ -36,7 +36,7 @@ impl Rates {
             let change = &rows.iter().find(|row| row["address"] == resource["address"]).unwrap()["change"];
             let is_planted = resource["address"].as_str().unwrap().starts_with("planted.secret");
             for (path, sides) in resource["attributes"].as_object().unwrap() {
-                let name = path.split(['.', '[']).next().unwrap();
+                let name = plangate_plan::path::top(path);
                 let is_masked = ["before_sensitive", "after_sensitive"].iter().any(|mask| match &change[mask] {
                     Value::Object(masks) => masks.get(name).is_some_and(marks),
                     mask => marks(mask),

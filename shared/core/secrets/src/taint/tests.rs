@@ -30,7 +30,7 @@ fn computed_with(modules: &[(&str, &str)], sources: &TaintSources) -> TaintAnaly
     TaintAnalysis::run(
         &Configuration { modules, secret_variables: vec!["secret".to_owned()], read_template },
         sources,
-        false,
+        EngineMarks::Ignore,
     )
 }
 

@@ -4,26 +4,26 @@ use std::collections::BTreeSet;
 
 use crate::access::iam::condition::Condition;
 use crate::access::iam::name_set::NameSet;
-use crate::access::iam::policy::{IamPolicy, Statement};
+use crate::access::iam::policy::{Effect, IamPolicy, Statement};
 use crate::access::step_budget::StepBudget;
 
 /// Whether `after` may permit anything that `before` did not, alone or together with other policies. A removed denial
 /// counts too, because another policy may allow the request. The result is true unless the opposite can be shown.
 pub(in crate::access) fn widens(before: &IamPolicy, after: &IamPolicy, budget: &StepBudget) -> bool {
-    let denied = after.with_effect(false);
+    let denied = after.with_effect(Effect::Deny);
     // Each denied request must still be denied.
-    if !before.with_effect(false).iter().all(|deny| is_covered(deny, &denied, budget)) {
+    if !before.with_effect(Effect::Deny).iter().all(|deny| is_covered(deny, &denied, budget)) {
         return true;
     }
     // Each allowed request must have been allowed before, or be denied now.
-    let mut known = before.with_effect(true);
+    let mut known = before.with_effect(Effect::Allow);
     known.extend(denied);
-    !after.with_effect(true).iter().all(|allow| is_covered(allow, &known, budget))
+    !after.with_effect(Effect::Allow).iter().all(|allow| is_covered(allow, &known, budget))
 }
 
 /// `policy` without the resources on which `other` allows an identity as much.
 pub(in crate::access) fn beyond(policy: &IamPolicy, other: &IamPolicy, budget: &StepBudget) -> IamPolicy {
-    let allowed = other.with_effect(true);
+    let allowed = other.with_effect(Effect::Allow);
     let rest = |statement: &Statement| {
         if statement.allow && statement.principals == NameSet::Unnamed {
             on_uncovered_resources(statement, &allowed, &|_| false, budget)

@@ -9,7 +9,7 @@ use plangate_plan::document::OWN_ACCOUNT;
 use crate::access::iam::compare::is_covered;
 use crate::access::iam::glob::Glob;
 use crate::access::iam::name_set::{NamePattern as _, NameSet};
-use crate::access::iam::policy::{IamPolicy, Statement};
+use crate::access::iam::policy::{Effect, IamPolicy, Statement};
 use crate::access::iam::principal::Principal;
 use crate::access::iam::sentences::{actions, grant_sentence, lifted_denial_sentence};
 use crate::access::step_budget::StepBudget;
@@ -47,7 +47,12 @@ fn parse_actions(actions: &str) -> Vec<NameSet<Glob>> {
 
 /// The statements of `policy` with this effect that `known` does not cover. Each has only the principals
 /// and actions that are not covered.
-pub(super) fn uncovered(policy: &IamPolicy, allow: bool, known: &[&Statement], budget: &StepBudget) -> Vec<Statement> {
+pub(super) fn uncovered(
+    policy: &IamPolicy,
+    effect: Effect,
+    known: &[&Statement],
+    budget: &StepBudget,
+) -> Vec<Statement> {
     let reduced = |whole: &Statement| {
         let mut rest = whole.clone();
         // Each test copies the statement.
@@ -66,11 +71,20 @@ pub(super) fn uncovered(policy: &IamPolicy, allow: bool, known: &[&Statement], b
         }
         rest
     };
-    policy.statements().filter(|one| one.allow == allow && !is_covered(one, known, budget)).map(reduced).collect()
+    policy
+        .statements()
+        .filter(|one| Effect::of(one) == effect && !is_covered(one, known, budget))
+        .map(reduced)
+        .collect()
 }
 
 fn new_grants(before: &IamPolicy, after: &IamPolicy, budget: &StepBudget) -> Vec<Statement> {
-    uncovered(after, true, &[before.with_effect(true), after.with_effect(false)].concat(), budget)
+    uncovered(
+        after,
+        Effect::Allow,
+        &[before.with_effect(Effect::Allow), after.with_effect(Effect::Deny)].concat(),
+        budget,
+    )
 }
 
 /// The principals that may do more, also those that a condition names.
@@ -85,7 +99,7 @@ pub(in crate::access) fn new_callers(before: &IamPolicy, after: &IamPolicy, budg
 
 /// The actions of ordinary use that nobody may take any more.
 pub(in crate::access) fn lockout(before: &IamPolicy, after: &IamPolicy, budget: &StepBudget) -> Option<Text> {
-    let mut denials = uncovered(after, false, &before.with_effect(false), budget).into_iter();
+    let mut denials = uncovered(after, Effect::Deny, &before.with_effect(Effect::Deny), budget).into_iter();
     denials.find_map(|one| {
         let is_for_all = one.named().iter().any(|principal| principal.name == "*") || one.is_unlimited();
         (is_for_all && one.conditions.is_empty() && one.has_any(&USES, budget)).then(|| actions(&one))
@@ -99,7 +113,7 @@ pub(in crate::access) fn gains(
     account: Option<&str>,
     budget: &StepBudget,
 ) -> Vec<Description> {
-    let allowed = before.with_effect(true);
+    let allowed = before.with_effect(Effect::Allow);
     // If the own account is not known, those count as others that the policy has not admitted so far.
     let admitted = allowed.iter().flat_map(|one| one.named()).filter_map(Principal::account);
     let mut own: Vec<&str> = account.map_or_else(|| admitted.collect(), |own| vec![own]);
@@ -128,7 +142,7 @@ pub(in crate::access) fn gains(
     });
 
     // What a denial has held back depends on other policies.
-    let lifted = uncovered(before, false, &after.with_effect(false), budget);
+    let lifted = uncovered(before, Effect::Deny, &after.with_effect(Effect::Deny), budget);
     grants.chain(lifted.iter().map(|denial| Description::ungraded(lifted_denial_sentence(denial)))).collect()
 }
 

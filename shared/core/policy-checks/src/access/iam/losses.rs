@@ -9,7 +9,7 @@ use crate::access::iam::compare::is_covered;
 use crate::access::iam::gains::uncovered;
 use crate::access::iam::glob::Glob;
 use crate::access::iam::name_set::{NamePattern, NameSet};
-use crate::access::iam::policy::{IamPolicy, Statement};
+use crate::access::iam::policy::{Effect, IamPolicy, Statement};
 use crate::access::iam::principal::Principal;
 use crate::access::iam::resource::Resource;
 use crate::access::iam::sentences::{actions, denial_sentence};
@@ -53,7 +53,7 @@ struct Caller<'s> {
 
 /// Describes the access that `old` gives, and of which `remaining` gives nothing.
 pub(in crate::access) fn losses(old: &IamPolicy, remaining: &IamPolicy, context: &LossContext<'_>) -> Vec<Description> {
-    let allowed = remaining.with_effect(true);
+    let allowed = remaining.with_effect(Effect::Allow);
     let is_changed = |one: &&Statement| one.allow && !is_covered(one, &allowed, context.budget);
     let changed = old.statements().filter(is_changed);
     let lost = changed.flat_map(|statement| match statement.principals {
@@ -69,7 +69,7 @@ pub(in crate::access) fn new_denials(
     before: &IamPolicy,
     context: &LossContext<'_>,
 ) -> Vec<Description> {
-    let mut denials = uncovered(new, false, &before.with_effect(false), context.budget);
+    let mut denials = uncovered(new, Effect::Deny, &before.with_effect(Effect::Deny), context.budget);
     denials.retain(|denial| !denial.only_requires_encryption());
 
     let describe = |denial: &Statement| {
@@ -85,9 +85,9 @@ pub(in crate::access) fn new_denials(
 
 /// Whether a permissions `boundary` allows everything that `needed` does.
 pub(in crate::access) fn allows_all(boundary: &IamPolicy, needed: &IamPolicy, budget: &StepBudget) -> bool {
-    let (allowed, denied) = (boundary.with_effect(true), boundary.with_effect(false));
+    let (allowed, denied) = (boundary.with_effect(Effect::Allow), boundary.with_effect(Effect::Deny));
     let is_denied = |one: &Statement| denied.iter().any(|denial| overlap(&denial.actions, &one.actions, budget));
-    needed.with_effect(true).iter().all(|one| is_covered(one, &allowed, budget) && !is_denied(one))
+    needed.with_effect(Effect::Allow).iter().all(|one| is_covered(one, &allowed, budget) && !is_denied(one))
 }
 
 /// Whether a limit that has allowed every action on every resource no longer does. `is_open_by_default` says that it did without
@@ -189,7 +189,8 @@ fn lost_callers(
             overlap(&one.actions, &statement.actions, context.budget)
                 && (is_for_all || overlap(&one.resources, &statement.resources, context.budget))
         };
-        statement.leaves_decision_to_iam(allowed, caller) && policy.with_effect(true).into_iter().any(is_enough)
+        statement.leaves_decision_to_iam(allowed, caller)
+            && policy.with_effect(Effect::Allow).into_iter().any(is_enough)
     };
 
     let mut callers = statement.callers();

@@ -34,6 +34,19 @@ struct ParsedPolicies {
     new_bytes: usize,
 }
 
+/// Whether a statement allows or denies.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(in crate::access) enum Effect {
+    Allow,
+    Deny,
+}
+
+impl Effect {
+    pub(super) fn of(statement: &Statement) -> Self {
+        if statement.allow { Self::Allow } else { Self::Deny }
+    }
+}
+
 /// One statement.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Statement {
@@ -72,13 +85,15 @@ impl IamPolicy {
     }
 
     /// The statements that allow, or those that deny.
-    pub(super) fn with_effect(&self, allow: bool) -> Vec<&Statement> {
-        self.statements().filter(|statement| statement.allow == allow).collect()
+    pub(super) fn with_effect(&self, effect: Effect) -> Vec<&Statement> {
+        self.statements().filter(|statement| Effect::of(statement) == effect).collect()
     }
 
     /// The same as a policy.
-    pub(in crate::access) fn only(&self, allow: bool) -> Self {
-        Self { statements: self.statements.iter().filter(|statement| statement.allow == allow).cloned().collect() }
+    pub(in crate::access) fn only(&self, effect: Effect) -> Self {
+        Self {
+            statements: self.statements.iter().filter(|statement| Effect::of(statement) == effect).cloned().collect(),
+        }
     }
 
     /// Parses the text of a policy, unless that has been done before.

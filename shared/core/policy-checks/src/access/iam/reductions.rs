@@ -8,7 +8,7 @@ use crate::access::iam::compare::{is_covered, on_uncovered_resources};
 use crate::access::iam::gains::uncovered;
 use crate::access::iam::losses::LossContext;
 use crate::access::iam::name_set::NameSet;
-use crate::access::iam::policy::{IamPolicy, Statement};
+use crate::access::iam::policy::{Effect, IamPolicy, Statement};
 use crate::access::iam::principal::Principal;
 use crate::access::iam::sentences::{actions, resources};
 use crate::description::{Description, OBJECT, codes};
@@ -20,8 +20,8 @@ pub(in crate::access) fn reductions(
     remaining: &IamPolicy,
     context: &LossContext<'_>,
 ) -> Vec<Description> {
-    let allowed = remaining.with_effect(true);
-    let lost = uncovered(old, true, &allowed, context.budget).into_iter();
+    let allowed = remaining.with_effect(Effect::Allow);
+    let lost = uncovered(old, Effect::Allow, &allowed, context.budget).into_iter();
     let found =
         lost.filter_map(|one| still_wanted(one, &allowed, context)).map(|one| describe(&one, &allowed, context));
     let found = Vec::from_iter(found);

@@ -38,8 +38,13 @@ pub(super) const TABLE: &str = "\
     postgresql_grant | database | database schema object_type | role
     postgresql_grant_role | role | grant_role | role";
 
-/// The provider, the noun and the name of something that has members.
-type Holder = (String, &'static str, String);
+/// Something that has members.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Holder {
+    provider: String,
+    noun: &'static str,
+    name: String,
+}
 
 #[derive(Clone)]
 struct Member {
@@ -91,7 +96,11 @@ pub(super) fn compare<'r>(
             Some(
                 names
                     .into_iter()
-                    .map(|name| (provider.to_owned(), noun, name.trim_start_matches('/').to_owned()))
+                    .map(|name| Holder {
+                        provider: provider.to_owned(),
+                        noun,
+                        name: name.trim_start_matches('/').to_owned(),
+                    })
                     .collect(),
             )
         };
@@ -100,7 +109,7 @@ pub(super) fn compare<'r>(
         ledger.add(row, row.place(attribute), holders, |side, _| members(row.kind, side, member_paths));
     }
 
-    ledger.compare(budget, report, |(_, noun, name), account| {
+    ledger.compare(budget, report, |Holder { noun, name, .. }, account| {
         let remaining = BTreeSet::from_iter(account.after.iter().map(|member| &member.name));
         let is_destroyed =
             |name: &str| ["aws_iam_user", "postgresql_role"].iter().any(|kind| objects.is_destroyed(kind, name));

@@ -10,7 +10,7 @@ use plangate_findings::{ObjectName, Text, text};
 use plangate_plan::value::Value;
 
 use crate::access::evaluate::merged_policies;
-use crate::access::iam::{self, IamPolicy, LossContext};
+use crate::access::iam::{self, Effect, IamPolicy, LossContext};
 use crate::access::losses::ledger::{Account, Comparison, Ledger};
 use crate::access::losses::policies::managed::{ATTACHMENTS, MANAGED, ManagedPolicies, add_attachment};
 use crate::access::losses::row::{Place, Row};
@@ -180,10 +180,10 @@ fn compare_holder<'r>(
             lost = lost.into_iter().map(Description::into_personal).collect();
         }
 
-        let keeps_limits = !iam::widens(&old.only(false), &after.only(false), context.budget);
+        let keeps_limits = !iam::widens(&old.only(Effect::Deny), &after.only(Effect::Deny), context.budget);
         let is_repeated = keeps_limits
             && (*new != IamPolicy::empty() || names(new_grants).next().is_some())
-            && !iam::widens(&before.only(true), &added.only(true), context.budget)
+            && !iam::widens(&before.only(Effect::Allow), &added.only(Effect::Allow), context.budget)
             && names(new_grants).all(|name| has(&account.before, name));
         // A new managed policy whose text the plan lacks may allow the rest.
         let has_successor = names(&account.after).any(|name| !has(&account.before, name));

@@ -12,10 +12,18 @@ use super::holes::Hole;
 const PARTITIONS: [(&str, &str, &str); 2] =
     [("cn-", "aws-cn", "amazonaws.com.cn"), ("us-gov-", "aws-us-gov", "amazonaws.com")];
 
+/// The role or the region of a resource's provider.
+struct ProviderSetting<'p> {
+    provider: &'p str,
+    setting: &'p Setting,
+    /// Whether all providers have it.
+    is_common: bool,
+}
+
 impl Predictor<'_> {
     pub(in crate::predictions) fn account(&self, address: &str) -> Option<ExactValue> {
         let plan = self.sources.plan;
-        let (provider, role, is_common) = self.setting(address, |(role, _)| role)?;
+        let ProviderSetting { provider, setting: role, is_common } = self.setting(address, |(role, _)| role)?;
         let known = match role {
             Setting::Known(role) => account_of(role).map(str::to_owned),
             Setting::Workspace => plan.setup().and_then(|setup| setup.account.clone()),
@@ -37,7 +45,7 @@ impl Predictor<'_> {
         // With an argument that is unknown, the region is not that of the provider.
         self.is_unset(address, "region").then_some(())?;
 
-        let (provider, region, is_common) = self.setting(address, |(_, region)| region)?;
+        let ProviderSetting { provider, setting: region, is_common } = self.setting(address, |(_, region)| region)?;
         let region = match (region, &self.sources.plan.facts().aws.default_region) {
             (Setting::Workspace, Some(default)) => default,
             _ => region,
@@ -57,20 +65,23 @@ impl Predictor<'_> {
         (!is_isolated).then(|| other.map_or(("aws", "amazonaws.com"), |(_, partition, suffix)| (*partition, *suffix)))
     }
 
-    /// The provider of a resource, its setting, and whether all providers have that. A plan does not say it for a data source.
-    fn setting(&self, address: &str, pick: fn(&(Setting, Setting)) -> &Setting) -> Option<(&str, &Setting, bool)> {
+    /// A plan does not name the provider of a data source.
+    fn setting(&self, address: &str, pick: fn(&(Setting, Setting)) -> &Setting) -> Option<ProviderSetting<'_>> {
         let aws = &self.sources.plan.facts().aws;
         let Some(first) = aws.configured.values().next().map(pick) else {
-            return Some(("", &Setting::Workspace, true));
+            return Some(ProviderSetting { provider: "", setting: &Setting::Workspace, is_common: true });
         };
         let are_equal = aws.configured.values().all(|one| pick(one) == first);
         if are_equal && (*first != Setting::Unknown || aws.configured.len() == 1 && !self.has_repeated_provider) {
-            return Some(("", first, true));
+            return Some(ProviderSetting { provider: "", setting: first, is_common: true });
         }
 
         let provider = aws.of_blocks.get(&block_of_address(address))?;
         let setting = pick(aws.configured.get(provider)?);
-        (*setting != Setting::Unknown || !self.has_repeated_provider).then_some((provider.as_str(), setting, false))
+        if *setting == Setting::Unknown && self.has_repeated_provider {
+            return None;
+        }
+        Some(ProviderSetting { provider, setting, is_common: false })
     }
 
     fn place_hole(&self, name: &str, provider: &str) -> ExactValue {
