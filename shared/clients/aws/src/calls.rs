@@ -119,8 +119,11 @@ fn operation(request: &HttpRequest) -> String {
     let service = scope.unwrap_or("credentials");
     let in_target = request.headers().get("x-amz-target").and_then(|target| target.rsplit('.').next());
     let in_form = || {
+        if service == "s3" {
+            return None;
+        }
         let form = str::from_utf8(request.body().bytes()?.strip_prefix(b"Action=")?).ok()?;
-        form.split('&').next().filter(|_| service != "s3")
+        form.split('&').next()
     };
     let name = in_target.or_else(in_form).unwrap_or(match (service, request.method()) {
         ("s3", "GET") => s3_read(request.uri()),

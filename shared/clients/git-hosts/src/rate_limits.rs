@@ -64,7 +64,7 @@ impl RateLimits {
     /// Sends a request, unless it is a write and writes have to wait.
     pub(crate) async fn send(&self, api: &Api, token: &Token, request: Request) -> Result<Answer, CallError> {
         let is_write = request.read_path().is_none();
-        if let Some(left) = seconds_until(self.seen().writes_wait_until, now()).filter(|_| is_write) {
+        if is_write && let Some(left) = seconds_until(self.seen().writes_wait_until, now()) {
             return Err(RateLimit::Writes.error(left));
         }
         let answer = api.exchange(token, request).await?;
@@ -147,7 +147,7 @@ fn is_limited(answer: &Answer) -> bool {
 
 fn named_pause(answer: &Answer, now: u64) -> Option<u32> {
     let until = |name| answer.number(name).map(|reset| reset.saturating_sub(now).max(1));
-    let reset = until("x-ratelimit-reset").filter(|_| answer.number("x-ratelimit-remaining") == Some(0));
+    let reset = if answer.number("x-ratelimit-remaining") == Some(0) { until("x-ratelimit-reset") } else { None };
     answer.number("retry-after").or(reset).or_else(|| until("ratelimit-reset"))?.try_into().ok()
 }
 

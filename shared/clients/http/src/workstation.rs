@@ -58,8 +58,8 @@ impl WorkstationClient {
         let proxy = proxy_url(request.uri(), |name| env::var(name).ok()).map(|url| Proxy::new(&url)).transpose();
         let proxy = proxy.map_err(|_| invalid("HTTPS_PROXY is not a URL like http://proxy.example.com:3128"))?;
 
-        let connect_within = connect_within.filter(|_| proxy.is_none()).unwrap_or(CONNECT_TIMEOUT);
         let has_proxy = proxy.is_some();
+        let connect_within = if has_proxy { CONNECT_TIMEOUT } else { connect_within.unwrap_or(CONNECT_TIMEOUT) };
         let request = agent.configure_request(request).proxy(proxy).timeout_connect(Some(connect_within));
         agent.run(request.timeout_global(Some(within)).build()).map(Response).map_err(|error| {
             let error = explain(error.into());

@@ -30,15 +30,17 @@ impl ApprovalPlaces {
         let applies = situation.waiting_runs().filter(|run| !run.is_preview()).count();
         let mut found = BTreeMap::new();
         for run in situation.waiting_runs().filter(|run| run.is_preview() || applies <= MAX_APPLIES) {
-            let people = match situation.survey.approvals.get(&run.workspace).filter(|_| run.is_preview()) {
-                Some(expected) => expected.candidates.clone(),
-                None => candidates.with_groups(store, run).await?,
+            let people = match situation.survey.approvals.get(&run.workspace) {
+                Some(expected) if run.is_preview() => expected.candidates.clone(),
+                _ => candidates.with_groups(store, run).await?,
             };
 
             let mut run = run.clone();
             let counts = |one: &Agreement| people.iter().any(|(person, _)| one.decision.by.person() == Some(person));
             run.agreements.retain(counts);
-            run.on_merge.iter_mut().for_each(|on_merge| on_merge.reviews.retain(counts));
+            if let Some(on_merge) = &mut run.on_merge {
+                on_merge.reviews.retain(counts);
+            }
             let approvers =
                 places::of_people(candidates, settings, &run, situation.workspaces.get(&run.workspace), people)?;
             found.insert(run.id.clone(), (run, approvers));

@@ -34,13 +34,19 @@ impl Worker<'_> {
         self.workspaces.forget();
         let due = Vec::from_iter(due(self.store, now, MAX_DUE_PULL_REQUESTS).await?.into_iter().enumerate());
         let (urgent, others) = self.split_urgent(due, now).await;
-        let is_in_time = || Instant::now() < deadline;
-        for (_, id) in urgent.iter().take_while(|_| is_in_time()) {
+        let is_late = || Instant::now() >= deadline;
+        for (_, id) in &urgent {
+            if is_late() {
+                break;
+            }
             self.try_reconcile(id, Occasion::Due, clock()).await;
         }
 
         let mut others = Vec::from_iter(others.into_iter().map(|(_, id)| id));
-        for pushed in unfinished(self.store, MAX_DUE_PUSHES).await?.iter().take_while(|_| is_in_time()) {
+        for pushed in &unfinished(self.store, MAX_DUE_PUSHES).await? {
+            if is_late() {
+                break;
+            }
             match self.follow_push(pushed, clock()).await {
                 Ok(merged) => {
                     let merged = merged.filter(|id| !others.contains(id));
@@ -49,7 +55,10 @@ impl Worker<'_> {
                 Err(error) => tracing::warn!(commit = %pushed.commit, %error, "a push was not followed"),
             }
         }
-        for repository in self.workspaces.repositories(self.store).await?.iter().take_while(|_| is_in_time()) {
+        for repository in self.workspaces.repositories(self.store).await?.iter() {
+            if is_late() {
+                break;
+            }
             match self.want_changed(repository, clock()).await {
                 Ok(mut changed) => {
                     changed.retain(|id| !others.contains(id));
@@ -58,7 +67,10 @@ impl Worker<'_> {
                 Err(error) => tracing::warn!(%repository, %error, "the changed pull requests were not listed"),
             }
         }
-        for id in others.iter().take_while(|_| is_in_time()) {
+        for id in &others {
+            if is_late() {
+                break;
+            }
             self.try_reconcile(id, Occasion::Due, clock()).await;
         }
         Ok(())

@@ -109,7 +109,9 @@ impl Lister<'_> {
     fn of_open_apply(&self, run: &Run) -> Checklist {
         let Self { situation, workspace, .. } = *self;
         let survey = &situation.survey;
-        if let Some(spec) = situation.workspaces.get(workspace).filter(|_| survey.quarantined.contains(workspace)) {
+        if survey.quarantined.contains(workspace)
+            && let Some(spec) = situation.workspaces.get(workspace)
+        {
             let why = "The workspace is quarantined, because the result of an apply is unknown.";
             return only(AdvisedWorkspace::new(workspace, spec).lift_quarantine().with_detail(why));
         }
@@ -120,9 +122,12 @@ impl Lister<'_> {
             let (run, approvers) = self.offers.places.of(run);
             let mut approval = Step::approval(run, approvers);
             let trusts_reviews = situation.workspaces.get(workspace).is_some_and(|spec| spec.trusts_reviews());
-            let gap = run.review_gap_clause().filter(|_| trusts_reviews);
-            approval.detail =
-                approval.detail.or(gap.map(|gap| format!("The review does not count as an approval, because {gap}.")));
+            if trusts_reviews
+                && approval.detail.is_none()
+                && let Some(gap) = run.review_gap_clause()
+            {
+                approval.detail = Some(format!("The review does not count as an approval, because {gap}."));
+            }
             return Checklist::from_steps(
                 Step::approved(run).into_iter().chain([approval]).collect(),
                 ChangeState::Waiting,
@@ -180,7 +185,9 @@ impl Lister<'_> {
         if let Some(step) = self.step_of_newer_files() {
             return only(step);
         }
-        if let Some(plan) = situation.newest_run(workspace).filter(|_| situation.has_plan_with_options(workspace)) {
+        if let Some(plan) = situation.newest_run(workspace)
+            && situation.has_plan_with_options(workspace)
+        {
             let step = self.plan_again().with_detail(match plan.options.is_partial() {
                 true => "This plan is partial, and a full one is still required.",
                 false => {
@@ -207,10 +214,9 @@ impl Lister<'_> {
         }
 
         let ended = situation.newest_run(workspace).filter(|run| !run.is_preview() && !run.was_replaced());
-        let ended = ended.filter(|_| is_free).map(|run| run.status);
-        match ended {
-            Some(Status::Expired) => Checklist { state: ChangeState::Expired, steps },
-            Some(Status::Canceled) => Checklist { state: ChangeState::Canceled, steps },
+        match ended.map(|run| run.status) {
+            Some(Status::Expired) if is_free => Checklist { state: ChangeState::Expired, steps },
+            Some(Status::Canceled) if is_free => Checklist { state: ChangeState::Canceled, steps },
             _ => Checklist::from_steps(steps, ChangeState::NotApplied),
         }
     }
@@ -221,8 +227,14 @@ impl Lister<'_> {
         if situation.shown_side(workspace).is_some() {
             return Vec::from_iter(situation.reservation(workspace));
         }
-        let shortage = situation.lack_of_approvers(workspace).filter(|_| situation.has_too_few_approvers(workspace));
-        shortage.into_iter().chain(situation.obstacles(workspace)).collect()
+        let mut steps = Vec::new();
+        if let Some(shortage) = situation.lack_of_approvers(workspace)
+            && situation.has_too_few_approvers(workspace)
+        {
+            steps.push(shortage);
+        }
+        steps.extend(situation.obstacles(workspace));
+        steps
     }
 
     /// The comment that proposes the apply, and who must write it.
@@ -237,7 +249,10 @@ impl Lister<'_> {
 
     fn apply(&self) -> Option<Step> {
         let Self { situation, workspace, .. } = *self;
-        let (command, words) = self.apply_comment().filter(|_| !situation.survey.awaits_turn.contains(workspace))?;
+        if situation.survey.awaits_turn.contains(workspace) {
+            return None;
+        }
+        let (command, words) = self.apply_comment()?;
         let newer = situation.superseded_by(workspace).map(|newer| format!("They include the later {}.", newer.name));
         let (aim, why) = match situation.newest_run(workspace) {
             _ if newer.is_some() => ("apply the newest files", newer.as_deref()),

@@ -359,11 +359,14 @@ impl CommandInterpreter<'_> {
             }
             return Ok(self.situation.side_action(workspace, side, command)?);
         }
-        if let Some(by) = self.situation.survey.reverted.get(workspace).filter(|_| verb != Verb::Plan) {
+        if verb != Verb::Plan
+            && let Some(by) = self.situation.survey.reverted.get(workspace)
+        {
             return Err(nothing_to_do(&format!("This change was reverted by {by}.")));
         }
-        if let Some(other) =
-            self.situation.survey.applied_with.get(workspace).filter(|_| verb != Verb::Plan && !restores)
+        if verb != Verb::Plan
+            && !restores
+            && let Some(other) = self.situation.survey.applied_with.get(workspace)
         {
             return Err(nothing_to_do(&format!(
                 "This change is already live, because the apply of {} included it.",
@@ -385,7 +388,7 @@ impl CommandInterpreter<'_> {
             return Err(ALREADY_PROPOSED.into());
         }
         let is_ordinary_apply = verb != Verb::Plan && command.options.is_default() && command.urgency.is_none();
-        if let Some(other) = self.situation.survey.carried_by.get(workspace).filter(|_| is_ordinary_apply) {
+        if is_ordinary_apply && let Some(other) = self.situation.survey.carried_by.get(workspace) {
             return Err(nothing_to_do(&format!("The apply of {other} is already proposed, and includes this change.")));
         }
         if let Some(newer) = newer {
@@ -537,7 +540,10 @@ impl CommandInterpreter<'_> {
 
     /// The removal of a state lock that `command` decides on, if people may decide in pull requests.
     fn removal(&self, command: &Command, workspace: &WorkspaceId) -> Option<&Run> {
-        self.situation.removal_named_by(command, workspace).filter(|_| self.takes_decisions(workspace))
+        if !self.takes_decisions(workspace) {
+            return None;
+        }
+        self.situation.removal_named_by(command, workspace)
     }
 
     /// A rejection also stops an approved run whose apply has not begun.

@@ -113,7 +113,7 @@ impl Row<'_> {
         if !self.is_affected() || state.is_up_to_date() {
             return self;
         }
-        let failed_at = self.run().filter(|_| state.is_failure()).and_then(|run| run.ended_at);
+        let failed_at = if state.is_failure() { self.run().and_then(|run| run.ended_at) } else { None };
         let counts = |run: &&Run| run.pull_request_id().is_some_and(|of| of.is_same(id)) || run.ended_at <= failed_at;
         let failed = situation.survey.failed_applies.get(self.id).into_iter().flatten();
         Self { unfinished: failed.filter(counts).filter_map(UnfinishedApply::from_run).collect(), ..self }
@@ -221,21 +221,23 @@ impl<'a> PullRequestView<'a> {
             let rules = spec.pull_requests.as_ref()?;
             let outcome = if is_from_fork { Outcome::Unaffected } else { situation.shown_outcome(id) };
             let lister = Lister { situation, workspace: id, offers, next: steps.get(id) };
-            // Without a report that counts, no plan is to come.
-            let instead = whole.as_ref().filter(|_| matches!(outcome, Outcome::Expected));
+            let checklist = match (&whole, outcome) {
+                // Without a report that counts, no plan is to come.
+                (Some(whole), Outcome::Expected) => whole.clone(),
+                _ => lister.checklist(),
+            };
             let own = Row {
                 id,
                 name: &spec.name,
                 folder: situation.reported(id).map_or("", |one| one.folder.as_str()),
                 outcome,
-                checklist: instead.cloned().unwrap_or_else(|| lister.checklist()),
+                checklist,
                 notes: lister.notes(),
-                rejected: situation.rejection(id).filter(|_| stage != Stage::Closed),
-                settled: situation
-                    .survey
-                    .settled_rejections
-                    .get(id)
-                    .filter(|_| matches!(outcome, Outcome::AppliedWith(_) | Outcome::Reverted(_))),
+                rejected: if stage == Stage::Closed { None } else { situation.rejection(id) },
+                settled: match outcome {
+                    Outcome::AppliedWith(_) | Outcome::Reverted(_) => situation.survey.settled_rejections.get(id),
+                    _ => None,
+                },
                 has_direct_messages: direct_messages::are_enabled(spec),
                 unfinished: Vec::new(),
                 state: situation.status_state(id, outcome),
@@ -253,7 +255,7 @@ impl<'a> PullRequestView<'a> {
             // Nothing in a workspace that the pull request does not change keeps it from being merged.
             let state =
                 if stage == Stage::Merged && !is_aside { state_of_side(checklist.state) } else { State::Passed };
-            let rejected = situation.current_side_run(id).filter(|_| checklist.state == ChangeState::Rejected);
+            let rejected = if checklist.state == ChangeState::Rejected { situation.current_side_run(id) } else { None };
             Some(Row {
                 outcome,
                 checklist,
@@ -275,8 +277,11 @@ impl<'a> PullRequestView<'a> {
             whole.clone().unwrap_or_else(|| Checklist::combine(affected().map(|row| (row.name, &row.checklist))));
         let roots = situation.root_modules();
         let exists = |name: &str| situation.has_workspace(name);
-        let unmanaged = roots.and_then(|roots| roots.unmanaged(exists));
-        let unmanaged = unmanaged.filter(|_| whole.is_none() && checklist.state == ChangeState::NoChanges);
+        let unmanaged = if whole.is_none() && checklist.state == ChangeState::NoChanges {
+            roots.and_then(|roots| roots.unmanaged(exists))
+        } else {
+            None
+        };
         if unmanaged.is_some() {
             checklist = Checklist::of_unmanaged(stage == Stage::Open);
         }
@@ -478,7 +483,7 @@ impl<'a> PullRequestView<'a> {
                 // A plan has several states until its result. None of them is worth a call of the forge.
                 return json!([row.name, row.folder, row.notes()]);
             }
-            let changed = run.filter(|_| row.state != State::Running).map(|run| run.updated_at);
+            let changed = if row.state == State::Running { None } else { run.map(|run| run.updated_at) };
             json!([
                 row.name,
                 row.folder,
@@ -516,9 +521,14 @@ const fn state_of_side(state: ChangeState) -> State {
 }
 
 fn warnings(situation: &Situation) -> Vec<String> {
-    let reported = situation.report.iter().filter(|_| situation.stage() != Stage::Closed);
-    let unmanaged = situation.root_modules().and_then(|roots| roots.warning(|name| situation.has_workspace(name)));
-    unmanaged.into_iter().chain(reported.flat_map(|report| &report.caveats).map(Caveat::explain)).collect()
+    let mut warnings = Vec::new();
+    warnings.extend(situation.root_modules().and_then(|roots| roots.warning(|name| situation.has_workspace(name))));
+    if let Some(report) = &situation.report
+        && situation.stage() != Stage::Closed
+    {
+        warnings.extend(report.caveats.iter().map(Caveat::explain));
+    }
+    warnings
 }
 
 /// The state of the status for all workspaces, which can be the only one.

@@ -343,7 +343,7 @@ impl CommandExecutor<'_> {
         let accepts = parsed.as_ref().is_some_and(|command| command.verb == Verb::Accept);
         let urgency = parsed.and_then(|command| command.urgency);
         // Newer files still have what was rejected here.
-        let own_rejected = situation.newest_run(workspace).filter(|_| is_newer).map(RepeatedRun::of);
+        let own_rejected = if is_newer { situation.newest_run(workspace).map(RepeatedRun::of) } else { None };
         let own_rejected =
             own_rejected.filter(|run| run.rejected_by.is_some()).map(|run| RepeatedRun { since: situation.now, ..run });
         let provenance = Provenance {

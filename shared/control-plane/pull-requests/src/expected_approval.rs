@@ -76,9 +76,12 @@ impl ExpectedApproval {
 
     /// Those of them who would no longer suffice after a merge by themselves.
     pub(crate) fn must_not_merge(&self, agrees: impl Fn(&Person) -> bool) -> Vec<&Person> {
+        if !self.excludes_merger {
+            return Vec::new();
+        }
         let is_needed =
             |merger: &&Person| agrees(merger) && !self.suffice_for_own(&|person| person != *merger && agrees(person));
-        self.approvers().into_iter().filter(|_| self.excludes_merger).filter(is_needed).collect()
+        self.approvers().into_iter().filter(is_needed).collect()
     }
 
     /// Whether enough people can approve, after a merge by a known author or by one of the approvers.

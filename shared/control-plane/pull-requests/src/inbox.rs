@@ -87,16 +87,14 @@ pub(crate) fn from_retry(request: RetryRequest, situation: &Situation) -> Option
     let run = situation.runs.get(&request.run)?;
     situation.shown_run(&run.workspace).filter(|shown| shown.id == run.id)?;
     let verb = if run.is_preview() { Verb::Plan } else { Verb::Apply };
+    let names_commit = situation.facts.merged_as.is_none() && situation.is_affected(&run.workspace);
     Some(CommandMessage {
         source: Source::Console { request: request.id },
         author: Account { id: 0, login: request.session.person.to_string() },
         line: command_line(&format!("/plangate {} {}", verb.code(), situation.name(&run.workspace)))?,
         at: request.at,
         is_edited: false,
-        commit: run
-            .commit()
-            .filter(|_| situation.facts.merged_as.is_none() && situation.is_affected(&run.workspace))
-            .cloned(),
+        commit: if names_commit { run.commit().cloned() } else { None },
     })
 }
 

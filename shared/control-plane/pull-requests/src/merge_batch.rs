@@ -39,7 +39,7 @@ impl Situation {
     /// The same, while that is what this pull request waits for.
     pub(crate) fn awaited_in_batch(&self, workspace: &WorkspaceId) -> Option<u64> {
         let has_no_apply = self.newest_run(workspace).is_none_or(|run| run.is_preview());
-        self.proposer_in_batch(workspace).filter(|_| has_no_apply && self.applies_on_merge(workspace))
+        if has_no_apply && self.applies_on_merge(workspace) { self.proposer_in_batch(workspace) } else { None }
     }
 
     /// Whether it is for this merge to propose the apply of a workspace. Without a batch, the last merge of a push applies all.

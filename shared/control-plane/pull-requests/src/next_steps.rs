@@ -100,7 +100,8 @@ impl Situation {
         let comment = |workspace: &WorkspaceId, verb: Verb| {
             let has_name = verb == Verb::Plan || (verb == Verb::Apply && !is_for_all && !later.contains(workspace));
             let name = if has_name { format!(" {}", self.name(workspace)) } else { String::new() };
-            let last_approver = self.survey.last_approver.get(workspace).filter(|_| verb == Verb::Apply).cloned();
+            let last_approver =
+                if verb == Verb::Apply { self.survey.last_approver.get(workspace).cloned() } else { None };
             PossibleComment { text: format!("{PREFIX} {}{name}", verb.code()), last_approver }
         };
         verbs.into_iter().map(|(workspace, verb)| (workspace, comment(workspace, verb))).collect()

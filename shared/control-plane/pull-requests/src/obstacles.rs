@@ -157,8 +157,10 @@ impl Situation {
 
     /// The step if the workspace is reserved for another pull request.
     pub(crate) fn reservation(&self, workspace: &WorkspaceId) -> Option<Step> {
-        let holder =
-            self.holder(workspace).filter(|_| !self.holds(workspace) && self.enforces_reservation(workspace))?;
+        let holder = self.holder(workspace)?;
+        if self.holds(workspace) || !self.enforces_reservation(workspace) {
+            return None;
+        }
         let number = holder.number;
         let why = format!("The workspace is reserved for #{number}, which is applied but not merged.");
         Some(Step::merge_holder(holder).with_detail(why))
@@ -215,9 +217,11 @@ impl Situation {
                 ),
             )
         } else {
-            let shortage = match expected.required_in_words().filter(|_| has_approver) {
-                Some(required) => format!("Too few people can approve: it needs {required}, besides those who"),
-                None => "Nobody can approve: every approver".to_owned(),
+            let shortage = match expected.required_in_words() {
+                Some(required) if has_approver => {
+                    format!("Too few people can approve: it needs {required}, besides those who")
+                }
+                _ => "Nobody can approve: every approver".to_owned(),
             };
             let revert = if is_merged { "merge a revert and " } else { "" };
             (

@@ -81,10 +81,10 @@ impl UnmergedRunKeeper<'_, '_> {
         for run in self.listed() {
             let (Some(by), Some(on_merge)) = (run.withdrawn_before_merge_by(), &run.on_merge) else { continue };
             let record = &mut self.leased.record;
-            let Some(person) = by.person().filter(|_| record.cancels.by(&on_merge.commit, &run.workspace).is_none())
-            else {
+            let Some(person) = by.person() else { continue };
+            if record.cancels.by(&on_merge.commit, &run.workspace).is_some() {
                 continue;
-            };
+            }
             let rejected = run.rejected_by().map(|_| run.id.clone());
             if !record.cancels.hold(&on_merge.commit, by, [run.workspace.clone()].into(), rejected) {
                 continue;
@@ -137,7 +137,10 @@ impl UnmergedRunKeeper<'_, '_> {
 
     /// Whether nothing needs a run in the list any more. The last one tells the merge why it needs a fresh run.
     fn is_settled(&self, run: &Run) -> bool {
-        let Some(on_merge) = run.on_merge.as_ref().filter(|_| run.awaits_merge()) else { return true };
+        let Some(on_merge) = &run.on_merge else { return true };
+        if !run.awaits_merge() {
+            return true;
+        }
         if run.withdrawn_before_merge_by().is_some() {
             return self.leased.record.cancels.by(&on_merge.commit, &run.workspace).is_some();
         }

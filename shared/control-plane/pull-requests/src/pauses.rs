@@ -52,11 +52,14 @@ async fn plan_of_head(
     workspace: &WorkspaceId,
 ) -> Result<Option<(CommitId, Run)>, ReconcileError> {
     let later = surveyor.later_landings(situation, workspace, situation.commit()).await?;
+    if !later.is_complete {
+        return Ok(None);
+    }
     let Some(newest) = later.list.first() else {
-        let plan = plan_of_merge(situation, workspace).filter(|_| later.is_complete);
+        let plan = plan_of_merge(situation, workspace);
         return Ok(plan.map(|plan| (situation.commit().clone(), plan.clone())));
     };
-    let Some(ReportedResult::Planned { run }) = newest.result.as_ref().filter(|_| later.is_complete) else {
+    let Some(ReportedResult::Planned { run }) = &newest.result else {
         return Ok(None);
     };
 

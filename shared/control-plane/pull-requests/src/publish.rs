@@ -213,13 +213,13 @@ impl Publisher<'_> {
 
     /// The console, if everybody can sign in. Otherwise it gets one link, which says what it needs.
     fn open_console(&self) -> Option<ConsoleUrls<'_>> {
-        self.console.filter(|_| !self.some_lack_credentials)
+        if self.some_lack_credentials { None } else { self.console }
     }
 
     /// The console has no page for a pull request without a run.
     fn console_url(&self, display: &PullRequestView<'_>) -> Option<String> {
         let has_run = display.rows.iter().any(|row| row.run().is_some());
-        self.console.filter(|_| has_run).map(|urls| urls.pull_request(self.id))
+        if has_run { self.console.map(|urls| urls.pull_request(self.id)) } else { None }
     }
 
     /// The link to the page of a run.
@@ -270,7 +270,8 @@ impl Publisher<'_> {
             let page = match (wanted.run, self.open_console()) {
                 (Some(run), Some(urls)) => Some(urls.run(&run.id)),
                 (Some(run), None) => self.page(run).await,
-                (None, console) => console.and_then(|_| self.console_url(display)),
+                (None, Some(_)) => self.console_url(display),
+                (None, None) => None,
             };
             match self.forge.set_status(facts, &Status { page, ..wanted.status }, present).await {
                 Ok(()) => {}

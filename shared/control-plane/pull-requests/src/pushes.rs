@@ -100,9 +100,10 @@ impl Worker<'_> {
         facts: &PullRequestFacts,
         now: Timestamp,
     ) -> Result<(), Error> {
-        let Some(commit) = facts.merged_as.clone().filter(|_| !record.merged && !facts.is_merge_unknown) else {
+        if record.merged || facts.is_merge_unknown {
             return Ok(());
-        };
+        }
+        let Some(commit) = facts.merged_as.clone() else { return Ok(()) };
         let pushed =
             PushedCommit { repository: record.id.repository.clone(), branch: facts.target_branch.clone(), commit };
         record_origin(self.store, &pushed, PushOrigin::Merge { number: facts.number }, now).await

@@ -46,8 +46,12 @@ impl Situation {
     /// The rejected run of the newest commit, unless somebody has proposed its apply after all.
     pub(crate) fn rejection(&self, workspace: &WorkspaceId) -> Option<&Run> {
         let newest = self.newest_run(workspace).filter(|run| run.rejected_by().is_some());
-        let earlier = || self.earlier_rejection(workspace).filter(|_| self.lacks_apply(workspace));
-        newest.or_else(earlier).filter(|_| self.is_unapplied(workspace))
+        let rejected = match newest {
+            Some(run) => run,
+            None if self.lacks_apply(workspace) => self.earlier_rejection(workspace)?,
+            None => return None,
+        };
+        self.is_unapplied(workspace).then_some(rejected)
     }
 
     /// The same, whatever has been proposed since.

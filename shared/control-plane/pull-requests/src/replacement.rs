@@ -141,8 +141,10 @@ impl Replacer<'_, '_> {
     async fn survey(&mut self, workspace: &WorkspaceId) -> Result<(), ReconcileError> {
         let Self { surveyor, situation, .. } = self;
         surveyor.read_newer_files(situation, workspace).await?;
-        let is_decided = situation.pending_apply(workspace).is_some_and(|run| run.decision.is_some());
-        let Some(newer) = situation.superseded_by(workspace).filter(|_| !is_decided) else { return Ok(()) };
+        if situation.pending_apply(workspace).is_some_and(|run| run.decision.is_some()) {
+            return Ok(());
+        }
+        let Some(newer) = situation.superseded_by(workspace) else { return Ok(()) };
 
         let newer = surveyor.with_obstacles(situation, workspace, newer).await?;
         situation.survey.newer.insert(workspace.clone(), newer);
@@ -230,7 +232,10 @@ impl Replacer<'_, '_> {
         // From now on only a command proposes an apply, and that has the newer files.
         let needs_command = record.proposed.contains(workspace) || !situation.proposes_on_merge(workspace);
         let unapprovable = situation.superseded_by(workspace).and_then(|newer| newer.unapprovable.clone());
-        if let Some(merge) = unapprovable.filter(|_| needs_command && situation.needs_approver(workspace)) {
+        if let Some(merge) = unapprovable
+            && needs_command
+            && situation.needs_approver(workspace)
+        {
             situation.survey.lacks_approvers.entry(workspace.clone()).or_insert(merge);
         }
         Ok(())

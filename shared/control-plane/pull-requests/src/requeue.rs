@@ -71,6 +71,9 @@ pub(crate) fn requeue_at(situation: &Situation, record: &PullRequestRecord, is_l
         return Some(now.plus_seconds(rest_seconds(record.id.number)));
     }
     let next = now.plus_seconds((quiet / 4).min(MAX_INTERVAL_SECONDS));
-    let report_due = since.filter(|_| situation.report.is_none()).map(|since| since.plus_seconds(REPORT_SECONDS));
+    if situation.report.is_some() {
+        return Some(next);
+    }
+    let report_due = since.map(|since| since.plus_seconds(REPORT_SECONDS));
     Some(report_due.filter(|due| *due > now).map_or(next, |due| due.min(next)))
 }

@@ -107,7 +107,9 @@ impl<'a> Requirements<'a> {
             }
         }
 
-        if let Some(checks) = merge_checks.as_ref().filter(|_| self.counts_merge_checks()) {
+        if let Some(checks) = merge_checks.as_ref()
+            && self.counts_merge_checks()
+        {
             unmet.missed.extend(self.describe(checks, CheckState::Failed, fix_checks));
             unmet.running.extend(self.describe(checks, CheckState::Pending, wait_for_checks));
         }

@@ -34,7 +34,10 @@ impl Situation {
 
     /// The same, if the comment has a row for it. What happens in another repository is not for the readers of this one.
     pub(crate) fn shown_side(&self, workspace: &WorkspaceId) -> Option<&Side> {
-        let side = self.side(workspace).filter(|_| self.workspaces.contains_key(workspace))?;
+        let side = self.side(workspace)?;
+        if !self.workspaces.contains_key(workspace) {
+            return None;
+        }
         (side.entry.run.is_some() || (side.entry.is_reader && side.takes_side_applies())).then_some(side)
     }
 
@@ -57,7 +60,8 @@ impl Situation {
 
     /// What the row of a workspace shows, if that is not the pull request's own change.
     pub(crate) fn side_outcome(&self, workspace: &WorkspaceId) -> Option<Outcome<'_>> {
-        self.shown_side(workspace).map(|_| self.current_side_run(workspace).map_or(Outcome::Expected, Outcome::Run))
+        self.shown_side(workspace)?;
+        Some(self.current_side_run(workspace).map_or(Outcome::Expected, Outcome::Run))
     }
 
     /// The run in the row of a workspace, which is what a command about it means.
@@ -106,7 +110,7 @@ impl Situation {
         }
         let is_ordinary = command.options.is_default() && command.urgency.is_none();
         let has_same_files = |other: &&Run| other.bundle.digest == files.bundle && other.options.is_default();
-        if let Some(other) = side.other_apply.as_ref().filter(has_same_files).filter(|_| is_ordinary) {
+        if is_ordinary && let Some(other) = side.other_apply.as_ref().filter(has_same_files) {
             return Err(format!("An apply of the newest files is already proposed: {}.", other.id));
         }
         match self.reservation(workspace) {

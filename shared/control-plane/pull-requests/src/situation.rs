@@ -205,7 +205,10 @@ impl Situation {
 
     /// The root modules that the newest commit adds or removes. Those of a closed pull request need nothing.
     pub(crate) fn root_modules(&self) -> Option<&RootModules> {
-        self.report.as_ref().filter(|_| self.stage() != Stage::Closed).map(|report| &report.root_modules)
+        if self.stage() == Stage::Closed {
+            return None;
+        }
+        self.report.as_ref().map(|report| &report.root_modules)
     }
 
     /// Whether the repository has a workspace that `plangate.yaml` can name so.

@@ -32,7 +32,10 @@ pub(crate) async fn read_removals(store: &dyn Store, situation: &mut Situation) 
 impl Situation {
     /// The newest run of the pull request, and the lock that it has found.
     fn seen_state_lock(&self, workspace: &WorkspaceId) -> Option<(&Run, &OrphanedLock)> {
-        let run = self.shown_run(workspace).filter(|_| self.stage() != Stage::Closed)?;
+        if self.stage() == Stage::Closed {
+            return None;
+        }
+        let run = self.shown_run(workspace)?;
         Some((run, run.state_lock_in_the_way()?))
     }
 

@@ -24,7 +24,10 @@ const MIN_SUBJECT_CHARS: usize = 20;
 impl Situation {
     /// The state of a workspace's status.
     pub(crate) fn status_state(&self, workspace: &WorkspaceId, outcome: Outcome<'_>) -> State {
-        let Some(rules) = self.rules(workspace).filter(|_| !self.survey.adds_settings) else { return State::Passed };
+        if self.survey.adds_settings {
+            return State::Passed;
+        }
+        let Some(rules) = self.rules(workspace) else { return State::Passed };
         // As in a closed pull request, no apply is to come.
         let state =
             state_of(outcome, rules.apply, if self.is_beside(workspace) { Stage::Closed } else { self.stage() });
@@ -114,13 +117,12 @@ pub(crate) fn earlier_applies_of_all(earlier: &[(&str, String)], workspaces: usi
 
 /// What matters most about the run of a workspace, in a few words.
 pub(crate) fn subject(run: &Run) -> String {
-    let failure = run.failure.as_ref().filter(|_| run.fresh_run().is_none());
-    match (run.forbidden_by(), failure) {
+    match (run.forbidden_by(), &run.failure) {
         (Some(entry), _) => format!("forbidden by `{}`", entry.name),
-        (None, Some(failure)) => {
+        (None, Some(failure)) if run.fresh_run().is_none() => {
             failure.progress.map_or_else(|| failure.summary("").0, |progress| progress.to_string())
         }
-        (None, None) => run.qualified(&severe_findings([run]).unwrap_or_else(|| changes(run))),
+        (None, _) => run.qualified(&severe_findings([run]).unwrap_or_else(|| changes(run))),
     }
 }
 
@@ -134,7 +136,8 @@ pub(crate) fn subject_of_all(heading: &Heading, workspaces: &[(&str, Outcome<'_>
         workspaces.iter().filter_map(|(_, outcome)| if let Outcome::Run(run) = outcome { Some(*run) } else { None });
     let subject = match workspaces {
         [(_, Outcome::Run(run))] => Some(subject(run)),
-        _ => severe_findings(runs).filter(|_| !heading.state().is_failure()),
+        _ if heading.state().is_failure() => None,
+        _ => severe_findings(runs),
     };
     if heading.is_mixed() {
         return subject.unwrap_or_default();

@@ -42,9 +42,10 @@ impl StopKeeper<'_, '_> {
     /// Records why the merge is held back. If its apply was proposed, that run records a failure in an earlier workspace itself.
     async fn note_own(&mut self, workspace: &WorkspaceId, stops: &Stops) -> Result<(), ReconcileError> {
         let situation = self.situation;
-        let Some(run) = situation.newest_run(workspace).filter(|_| situation.is_unapplied(workspace)) else {
+        let Some(run) = situation.newest_run(workspace) else { return Ok(()) };
+        if !situation.is_unapplied(workspace) {
             return Ok(());
-        };
+        }
         let gaps = if run.is_preview() { situation.upstream_gaps(workspace) } else { Vec::new() };
         let causes = [
             (Cause::MergeMissesRequirement, situation.misses_requirement(workspace), Vec::new()),
@@ -85,9 +86,10 @@ impl StopKeeper<'_, '_> {
         let own = Vec::from_iter(
             stops.open().iter().filter(|stop| stop.pull_request.as_ref().is_some_and(|id| id.is_same(self.id))),
         );
-        let Some(applies) = self.situation.survey.histories.get(workspace).filter(|_| !own.is_empty()) else {
+        if own.is_empty() {
             return Ok(());
-        };
+        }
+        let Some(applies) = self.situation.survey.histories.get(workspace) else { return Ok(()) };
 
         if let Some(run) = self.surveyor.run(applies.current.as_ref()).await?.filter(|run| !run.is_from_forge())
             && let Some(commit) = applied_commit(&run)
@@ -104,5 +106,5 @@ pub(crate) fn plan_of_merge<'a>(situation: &'a Situation, workspace: &WorkspaceI
     let (_, run) = reported_runs(situation.report.as_ref()).find(|(id, _)| *id == workspace)?;
     let reads_changing_outputs = situation.survey.deferred.contains_key(workspace);
     let may_be_outdated = situation.survey.overtaken.contains(workspace);
-    situation.runs.get(run).filter(|_| !reads_changing_outputs && !may_be_outdated)
+    if reads_changing_outputs || may_be_outdated { None } else { situation.runs.get(run) }
 }

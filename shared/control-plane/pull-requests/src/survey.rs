@@ -175,7 +175,9 @@ impl<'a> Surveyor<'a> {
         own: &RunId,
     ) -> Result<(), Error> {
         let lock = LockRow::load(self.store, workspace).await?;
-        situation.survey.frozen.extend(active_freeze(self.store, &lock).await?.map(|_| workspace.clone()));
+        if active_freeze(self.store, &lock).await?.is_some() {
+            situation.survey.frozen.insert(workspace.clone());
+        }
         match lock.lock.lock {
             LockState::Held { run } if run == *own => {}
             LockState::Held { run } => {
@@ -276,7 +278,10 @@ impl<'a> Surveyor<'a> {
     async fn compare(&mut self, situation: &mut Situation, workspace: &WorkspaceId) -> Result<(), ReconcileError> {
         let own = situation.newest_run(workspace);
         let is_affected = own.is_some() || situation.survey.reviewed.contains_key(workspace);
-        let Some(history) = situation.survey.histories.get(workspace).filter(|_| is_affected) else { return Ok(()) };
+        if !is_affected {
+            return Ok(());
+        }
+        let Some(history) = situation.survey.histories.get(workspace) else { return Ok(()) };
         // After everything was destroyed, nothing is current.
         let Some(mut current) = self.run(history.current.as_ref().or(history.latest())).await? else { return Ok(()) };
         // A run without a commit is taken to build on the one before it, so it does not bring back what that has undone.

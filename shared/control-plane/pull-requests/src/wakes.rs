@@ -54,7 +54,9 @@ pub(crate) async fn concerned<'a>(
             commits.entry(commit).or_insert(position);
         } else if let Some(commit) = checked_commit_of_key(&key) {
             checked.entry(commit).or_insert(position);
-        } else if let Some(id) = pull_request_of_key(&key).filter(|_| !pk.starts_with("PULL#")) {
+        } else if let Some(id) = pull_request_of_key(&key)
+            && !pk.starts_with("PULL#")
+        {
             found.entry(id).or_insert(position);
         }
     }
@@ -83,7 +85,9 @@ pub(crate) async fn concerned<'a>(
                     unlocked.extend(run.unlocks().then(|| run.workspace.clone()));
                     if (run.status.is_terminal() && !run.is_preview()) || run.unlocks() {
                         applied.entry(run.workspace.clone()).or_insert(*position);
-                        changed_states.extend(run.apply.as_ref().map(|_| run.workspace.clone()));
+                        if run.apply.is_some() {
+                            changed_states.insert(run.workspace.clone());
+                        }
                     } else if run.status.is_terminal() && run.origin == Origin::Ci {
                         planned.insert(run.id.clone(), *position);
                         planned_commits.extend(run.commit().cloned());
@@ -120,8 +124,12 @@ pub(crate) async fn concerned<'a>(
     for workspace in applied.keys() {
         let rules = known_workspace(store, workspace).await.ok().and_then(|spec| spec.pull_requests);
         let applies_on_merge = rules.as_ref().is_some_and(|rules| rules.apply == ApplyTime::OnMerge);
-        overtaken.extend(changed_states.get(workspace).filter(|_| applies_on_merge));
-        applied_after_merge.extend(rules.filter(|rules| rules.apply != ApplyTime::BeforeMerge).map(|_| workspace));
+        if applies_on_merge && changed_states.contains(workspace) {
+            overtaken.insert(workspace);
+        }
+        if rules.is_some_and(|rules| rules.apply != ApplyTime::BeforeMerge) {
+            applied_after_merge.insert(workspace);
+        }
     }
 
     if let Some(earliest) = commits

@@ -201,7 +201,8 @@ impl Withdrawer<'_, '_> {
         // A cancel adds nothing to a rejection that still holds, unless somebody has proposed the apply after all.
         let rejected = match situation.survey.cancels.rejected_run(&facts.head, workspace) {
             Some(_) => situation.earlier_rejection(workspace),
-            None => situation.rejection(workspace).filter(|_| situation.withdrawal_in_pause(workspace).is_some()),
+            None if situation.withdrawal_in_pause(workspace).is_some() => situation.rejection(workspace),
+            None => None,
         };
         let merge = MergeToWithdraw {
             id: &self.record.id,

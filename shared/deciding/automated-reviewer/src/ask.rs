@@ -177,8 +177,9 @@ pub async fn ask(
         };
         let Failure { cause, message, retry_after } = failure;
         let provider = message.as_deref().unwrap_or_default();
-        let next = terms.after(provider, &forms).filter(|_| cause == Cause::RequestRefused);
-        if let Some(next) = next {
+        if cause == Cause::RequestRefused
+            && let Some(next) = terms.after(provider, &forms)
+        {
             // The model has not read this request, so it is neither an attempt nor tokens.
             tracing::info!(model = model.id(), provider, "the provider refuses a parameter, so the request changes");
             terms = next;

@@ -119,7 +119,9 @@ impl Rules {
         let mut ids = BTreeSet::new();
         for (position, member) in members.iter_mut().enumerate() {
             let is_first = ids.len() < MAX_MESSAGES && ids.insert(member.rule.clone());
-            member.message.take_if(|_| position >= MAX_MESSAGES && !is_first);
+            if position >= MAX_MESSAGES && !is_first {
+                member.message = None;
+            }
         }
         Ok(members)
     }

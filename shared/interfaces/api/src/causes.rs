@@ -133,7 +133,9 @@ impl<'a> CauseGraph<'a> {
         for problem in problems {
             let (Some(run), Some(origin)) = (&problem.run, &problem.origin) else { continue };
             graph.by_run.entry(run).or_default().push(problem);
-            if let Some(id) = problem.pull_request.as_ref().filter(|_| origin.kind == StopKind::RolledBack) {
+            if origin.kind == StopKind::RolledBack
+                && let Some(id) = &problem.pull_request
+            {
                 graph.rollbacks.entry(pull_request_key(id)).or_default().insert(run);
             }
         }
@@ -150,7 +152,11 @@ impl<'a> CauseGraph<'a> {
                 continue;
             }
             let upstream = self.upstream(problem);
-            found.extend(problem.run.as_ref().filter(|_| upstream.is_empty()).map(Cause::Run));
+            if upstream.is_empty()
+                && let Some(run) = &problem.run
+            {
+                found.insert(Cause::Run(run));
+            }
             for run in upstream.into_iter().filter(|run| seen.insert(*run)) {
                 match self.by_run.get(run) {
                     Some(problems) => worklist.extend(problems),
@@ -164,7 +170,10 @@ impl<'a> CauseGraph<'a> {
     /// If all upstream runs have succeeded, the change was rolled back afterwards.
     fn upstream(&self, problem: &'a Problem) -> BTreeSet<&'a RunId> {
         let failed = BTreeSet::from_iter(problem.origin.iter().flat_map(|origin| &origin.upstream));
+        if !failed.is_empty() {
+            return failed;
+        }
         let rollbacks = problem.pull_request.as_ref().and_then(|id| self.rollbacks.get(&pull_request_key(id)));
-        rollbacks.filter(|_| failed.is_empty()).cloned().unwrap_or(failed)
+        rollbacks.cloned().unwrap_or_default()
     }
 }

@@ -180,7 +180,10 @@ impl WorkspaceStatus {
             let problem = Problem::new(ProblemKind::Quarantined, self.run.as_ref(), text);
             found.push(problem.with_step(workspace.lift_quarantine(), reader));
         }
-        if let Some(run) = self.run.as_ref().filter(|_| !is_quarantined && self.holder_has_ended == Some(true)) {
+        if !is_quarantined
+            && self.holder_has_ended == Some(true)
+            && let Some(run) = &self.run
+        {
             let problem = Problem::new(ProblemKind::Locked, Some(run), format!("locked by {run}, which has finished"));
             found.push(problem.with_step(workspace.release_lock(), reader));
         }
@@ -190,7 +193,7 @@ impl WorkspaceStatus {
         if is_frozen && !is_retired {
             found.push(Problem::new(ProblemKind::Frozen, None, FROZEN).with_step(workspace.lift_freeze(), reader));
         }
-        if let Some(run) = self.failed_apply.as_ref().filter(|_| !is_quarantined) {
+        if !is_quarantined && let Some(run) = &self.failed_apply {
             let steps = self.checklist.as_ref().map(|checklist| checklist.steps.as_slice()).unwrap_or_default();
             let problem = Problem::of_run(ProblemKind::ApplyFailed, run, &self.describe_failed_apply(run), workspace);
             found.push(Problem {
@@ -232,7 +235,7 @@ impl WorkspaceStatus {
         let is_told = self.failed_apply.is_some()
             || open.iter().any(|run| run.kind == Kind::Applicable)
             || self.standing.as_ref().is_some_and(|standing| *standing != Standing::UpToDate);
-        if let Some(run) = self.changed_inputs.as_ref().filter(|_| !is_told) {
+        if !is_told && let Some(run) = &self.changed_inputs {
             found.push(of_run(ProblemKind::ChangedInputs, run, "has changes to apply, which are no drift"));
         }
         if let Some(run) = &self.drift {

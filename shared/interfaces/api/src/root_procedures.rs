@@ -112,14 +112,14 @@ impl RootModules {
         }
 
         let states = self.destroy_or_keep(roots);
-        match self.before_merge.as_ref().filter(|_| !states.is_empty()) {
-            Some(commit) => {
+        match &self.before_merge {
+            Some(commit) if !states.is_empty() => {
                 let checkout = [format!("git switch --detach {commit}")];
                 steps.push(Instruction::new("Check out the last commit that has the directory.", checkout));
                 steps.extend(states);
                 steps.push(Instruction::new("Return to your branch.", ["git switch -".to_owned()]));
             }
-            None => steps.extend(states),
+            _ => steps.extend(states),
         }
 
         let each = |command: &str| Vec::from_iter(roots.iter().map(|root| with_name(command, &root.workspace)));

@@ -30,8 +30,8 @@ impl Shapes {
     /// Fits an answer of the API. That of a route which the release does not have stays as it is.
     pub fn fit_answer(&self, method: &str, path: &[&str], answer: &mut Value) -> Vec<Unknown> {
         let mut schema = self.schemas.answer(method, path);
-        if answer.get("error").is_some() {
-            schema = schema.and_then(|_| self.schemas.refusal());
+        if schema.is_some() && answer.get("error").is_some() {
+            schema = self.schemas.refusal();
         }
         schema.map(|schema| fit::fit(schema, answer)).unwrap_or_default()
     }

@@ -42,8 +42,9 @@ pub(crate) fn is_short(sections: &[DiffSection]) -> bool {
 
 /// Each diff gets the same share of the room, and what the short ones leave goes to the long ones.
 pub(crate) fn diffs(sections: &[DiffSection], layout: DiffLayout<'_>, mut room: usize) -> Diffs {
-    let title = |section: &DiffSection| {
-        layout.title.filter(|_| sections.len() == 1).map_or_else(|| html_code(&section.title), str::to_owned)
+    let title = |section: &DiffSection| match layout.title {
+        Some(title) if sections.len() == 1 => title.to_owned(),
+        _ => html_code(&section.title),
     };
     let mut wholes = Vec::from_iter(sections.iter().enumerate().map(|(index, section)| {
         let text = fenced("diff", &diff_text(section)) + &old_values(section);

@@ -76,10 +76,13 @@ pub(crate) fn fact_row(fact: &Fact) -> String {
     let text = fact_text(fact);
     let mut workspaces = (!fact.workspaces.is_empty()).then(|| sentences(&format!("in {}", fact.workspaces)));
     // After "here, and there", the name would seem to say where "there" is.
-    let place = workspaces
-        .take_if(|_| fact.kind == FactKind::Comparison)
-        .map(|place| format!(" ({place})"))
-        .unwrap_or_default();
+    let place = if fact.kind == FactKind::Comparison
+        && let Some(place) = workspaces.take()
+    {
+        format!(" ({place})")
+    } else {
+        String::new()
+    };
     let mut row = match fact.label {
         "" => format!("- **{text}**"),
         label => format!("- {}{}{place}: {text}", fact.sign(), capital(&label.to_lowercase())),

@@ -41,7 +41,7 @@ pub fn with_whole_plans(comment: &PullRequestComment<'_>) -> (String, Vec<RunId>
     let group = GroupSummary::new(&Vec::from_iter(summaries.iter().flatten()));
     let mut positions = 0..;
     let entries = Vec::from_iter(comment.workspaces.iter().zip(&summaries).map(|(section, summary)| {
-        let position = summary.as_ref().and_then(|_| positions.next());
+        let position = if summary.is_some() { positions.next() } else { None };
         let is_outlier = position.is_some_and(|position| group.outliers.binary_search(&position).is_ok());
         Entry { section, summary: summary.as_ref(), position, is_outlier }
     }));
@@ -188,7 +188,10 @@ fn head(comment: &PullRequestComment<'_>, entries: &[Entry<'_>]) -> String {
 
 /// `1 to add, 1 to destroy`, or how much of a failed apply was done.
 fn change(entry: &Entry<'_>) -> Option<String> {
-    let summary = entry.summary.filter(|_| entry.section.state != ChangeState::OutOfDate)?;
+    if entry.section.state == ChangeState::OutOfDate {
+        return None;
+    }
+    let summary = entry.summary?;
     let progress = summary.run.failure.as_ref().and_then(|failure| failure.progress);
     Some(progress.map_or_else(|| sentences(&summary.run.qualified(&summary.tally())), |progress| progress.to_string()))
 }
@@ -222,11 +225,11 @@ fn plan_links(comment: &PullRequestComment<'_>) -> Vec<String> {
         }
     }
 
-    let open_console = comment.console.filter(|_| !comment.some_lack_credentials);
+    let open_console = if comment.some_lack_credentials { None } else { comment.console };
     let console = only.and_then(|view| view.console.as_deref()).or(open_console);
     let waits = |section: &&Section<'_>| section.view().is_some_and(|view| view.run.status == Status::AwaitingApproval);
     let card = comment.workspaces.iter().filter(waits).find_map(|section| link("in Slack", section.card?));
-    let review = card.filter(|_| comment.has_review_links).map(|card| format!("*Review* {card}"));
+    let review = if comment.has_review_links { card.map(|card| format!("*Review* {card}")) } else { None };
     let has_pages =
         only.is_none() && comment.workspaces.iter().filter_map(Section::view).any(|view| view.page.is_some());
     match review.or_else(|| has_pages.then(|| "the links under Commands".to_owned())) {

@@ -57,7 +57,11 @@ pub fn facts(run: &Run, overview: Option<&Overview>, judgement: &Judgement, wait
     facts.extend(apply_warnings::facts(run));
     facts.extend(configuration_notes::facts(run));
     facts.extend(run.guardrails.iter().flat_map(|outcome| Fact::from_rule_warnings(&outcome.rule_warnings)));
-    facts.extend(run.cancel.as_ref().filter(|_| run.outdated().is_none()).map(|cancel| canceled(run, cancel)));
+    if let Some(cancel) = &run.cancel
+        && run.outdated().is_none()
+    {
+        facts.push(canceled(run, cancel));
+    }
     facts.extend(interruption(run));
     facts.extend(provenance(run, overview));
     facts.extend(on_merge::facts(run));
@@ -126,7 +130,9 @@ fn dangers(run: &Run, judgement: &Judgement) -> Vec<Fact> {
     );
     facts.extend(why_without_findings(run).map(|why| Fact::new("findings", why, Weight::Plain)));
 
-    if let Some(wait) = run.state_lock_wait().filter(|_| run.status == Status::Approved) {
+    if run.status == Status::Approved
+        && let Some(wait) = run.state_lock_wait()
+    {
         let text = format!("for {}. The apply waits until", inert(&wait.lock.holder()));
         facts.push(Fact { at: Some(wait.until), ..Fact::new("state locked", text, Weight::Notice) });
     } else if let Some(lock) = run.held_state_lock() {
@@ -220,7 +226,9 @@ fn provenance(run: &Run, overview: Option<&Overview>) -> Vec<Fact> {
     } else if let Some(source) = run.pull_request().filter(|source| source.is_side_run) {
         let text = format!("the newest of {}. No review counts for this run", inert(&source.branch));
         facts.push(Fact::new("files", text, Weight::Plain));
-    } else if let Some(source) = run.pull_request().filter(|_| run.projection.is_some()) {
+    } else if let Some(source) = run.pull_request()
+        && run.projection.is_some()
+    {
         let place = format!("#{} into {}", source.id.number, inert(&source.branch));
         let (text, weight) = match &source.difference {
             None => (format!("{place} has no plan from its pipeline to compare this plan with"), Weight::Notice),
@@ -343,7 +351,9 @@ fn people(run: &Run) -> Vec<Fact> {
         facts.push(Fact::new(label, run.missing_in_words(&missing), Weight::Notice));
     }
     facts.extend(merges(run));
-    if let Some(approvers) = run.approvers().filter(|_| run.status == Status::AwaitingApproval) {
+    if run.status == Status::AwaitingApproval
+        && let Some(approvers) = run.approvers()
+    {
         facts.push(Fact::new("can sign", signers(approvers), Weight::Plain));
     }
     let agreed = Vec::from_iter(run.approvals().map(|approval| on_merge::approver(run, approval)));

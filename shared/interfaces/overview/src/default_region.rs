@@ -11,13 +11,19 @@ use crate::model::{Content, Line};
 
 fn region(run: &Run) -> Option<&str> {
     // A signature must not depend on the control plane's record, so a signer keeps the line of the plan.
-    let pinned = run.pinned.as_ref().filter(|_| run.approvers().is_none())?;
+    if run.approvers().is_some() {
+        return None;
+    }
+    let pinned = run.pinned.as_ref()?;
     pinned.spec.default_region.as_deref().filter(|region| *region != NO_REGION)
 }
 
 pub(crate) fn to_fact(run: &Run) -> Option<Fact> {
     let is_used = run.providers.is_empty() || run.providers.iter().any(|one| !matches!(one.region, Setting::Known(_)));
-    let region = region(run).filter(|_| is_used)?;
+    if !is_used {
+        return None;
+    }
+    let region = region(run)?;
     Some(Fact::new("region", format!("{} by default", inert(region)), Weight::Plain))
 }
 

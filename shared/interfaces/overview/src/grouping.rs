@@ -176,7 +176,7 @@ fn merged_facts(runs: &[GroupInput<'_>], names: &WorkspaceNames<'_>) -> Vec<Fact
     let mut merged = Vec::new();
     for with_label in split(all.collect(), |(_, fact)| fact.label) {
         // Only the first expiry matters.
-        let time = |fact: &Fact| fact.at.filter(|_| fact.kind != FactKind::Expiry).map(|at| at.unix_seconds());
+        let time = |fact: &Fact| if fact.kind == FactKind::Expiry { None } else { fact.at.map(|at| at.unix_seconds()) };
         let mut equal = split(with_label, |&(_, fact)| (&fact.text, &fact.detail, time(fact)));
         equal.sort_by_key(|same| Reverse(same.len()));
 

@@ -206,8 +206,8 @@ impl Judgement {
         let changed = HashMap::<&str, _>::from_iter(changed.map(|one| (&*one.address, one)));
 
         for subject in self.effects.iter_mut().flat_map(|finding| &mut finding.subjects) {
-            let resource =
-                changed.get(subject.address.as_str()).filter(|_| subject.deposed.is_none() && subject.path.is_none());
+            let is_whole_resource = subject.deposed.is_none() && subject.path.is_none();
+            let resource = if is_whole_resource { changed.get(subject.address.as_str()) } else { None };
             let causes = resource.iter().flat_map(|one| &one.details.replaced_by);
             let updated = resource.iter().filter(|one| one.actions == Actions::Update).flat_map(|one| &one.attributes);
             let paths =
@@ -230,7 +230,7 @@ impl Judgement {
 
     /// Links the findings to their lines. `files` is the URL of the planned commit's root directory.
     pub fn link(&mut self, files: Option<&str>) {
-        let files = files.filter(|_| self.is_rooted);
+        let files = if self.is_rooted { files } else { None };
         self.effects.iter_mut().for_each(|finding| finding.files_url = files.map(str::to_owned));
     }
 

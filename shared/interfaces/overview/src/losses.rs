@@ -12,7 +12,11 @@ use crate::model::{Line, Loss, Mark};
 /// For each resource, `None` if there is nothing to add about it.
 pub(super) fn of(plan: &RedactedPlanView<'_>) -> Vec<Option<Loss>> {
     let all = plan.resources.iter().zip(remains(&WorkspaceIndex::new(plan)));
-    all.map(|(resource, remains)| loss(resource, remains.filter(|_| !reads_as_revision(resource)))).collect()
+    all.map(|(resource, remains)| match remains {
+        Some(_) if reads_as_revision(resource) => loss(resource, None),
+        remains => loss(resource, remains),
+    })
+    .collect()
 }
 
 fn loss(resource: &ResourceChange<'_, Value<'_>>, remains: Option<Remains>) -> Option<Loss> {

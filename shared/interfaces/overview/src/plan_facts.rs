@@ -105,6 +105,9 @@ fn other_unreviewable(overview: &Overview, explanation: &Explanation) -> Option<
 /// The redacted changes, unless all of them are about access.
 pub(crate) fn redactions(overview: &Overview) -> Option<Fact> {
     let has_other_redactions = overview.unreadable.iter().any(|change| !change.is_access);
-    let text = overview.unreadable_changes().filter(|_| has_other_redactions)?;
+    if !has_other_redactions {
+        return None;
+    }
+    let text = overview.unreadable_changes()?;
     Some(Fact::new("redacted", text, Weight::Notice).with_kind(FactKind::Background))
 }

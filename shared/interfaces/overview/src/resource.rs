@@ -319,7 +319,10 @@ fn unchanged_identity(resource: &ResourceChange<'_, Value<'_>>) -> Vec<Line> {
         let (before, after) = (attribute.before.as_ref().map(borrow), attribute.after.as_ref().map(borrow));
         // An import has no value before.
         let stays = before == after || (before.is_none() && resource.actions.is_no_op());
-        let Some(Shown::Known(value)) = after.filter(|_| stays) else { continue };
+        if !stays {
+            continue;
+        }
+        let Some(Shown::Known(value)) = after else { continue };
         let named = match attribute.path.as_str() {
             "tags" => value.field("Name").map(|name| ("tags.Name", name)),
             path => IDENTIFYING.iter().find(|name| **name == path).map(|name| (*name, value)),

@@ -34,10 +34,15 @@ impl Judgement {
             (None, None) => Self::without_plan(run, context),
         };
 
-        if let Some(plan) = plan.filter(|_| judgement.what_changes.is_empty()) {
+        if let Some(plan) = plan
+            && judgement.what_changes.is_empty()
+        {
             judgement.what_changes = WhatChanges::new(plan, &WorkspaceIndex::new(plan), run.findings(), &[]);
         }
-        context.directory.into_iter().for_each(|directory| judgement.root_at(directory));
+        // Only a rooted judgement gets links, so this comes first.
+        if let Some(directory) = context.directory {
+            judgement.root_at(directory);
+        }
         judgement.link(files_url(run).as_deref());
         if run.looks_for_drift() {
             judgement.effects.iter_mut().for_each(Finding::defer_to_next_apply);

@@ -217,7 +217,10 @@ impl Writer<'_> {
     fn member(&mut self, member: &Member, effect: Effect) {
         let origin = member.origin.as_ref().map_or(String::new(), |origin| format!(" {origin}"));
         let in_row = |line: &Line| {
-            let value = line.short().filter(|_| line.mark == Mark::Change || line.mark == effect.usual_mark())?;
+            if line.mark != Mark::Change && line.mark != effect.usual_mark() {
+                return None;
+            }
+            let value = line.short()?;
             let remark = line.remark.as_ref().map_or(String::new(), |remark| format!(" ({remark})"));
             Some(format!("{} = {}{remark}", line.path, self.shortened(&value)))
         };

@@ -27,7 +27,7 @@ impl TopFinding {
 
     /// Returns the highest severity of the run, unless it is unknown.
     pub fn severity(&self) -> Option<Severity> {
-        self.verdict.worst().filter(|_| self.verdict.unrated == 0 || self.verdict.severities.critical > 0)
+        if self.verdict.unrated == 0 || self.verdict.severities.critical > 0 { self.verdict.worst() } else { None }
     }
 
     /// Returns a key that sorts the most severe run first, and runs without findings last.

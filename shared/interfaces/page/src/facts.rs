@@ -130,7 +130,10 @@ impl<'a> FactText<'a> {
     }
 
     fn link_text(&self) -> Option<&str> {
-        self.fact.text.split_once("://").filter(|_| self.fact.is_link).map(|(_, shown)| shown)
+        if !self.fact.is_link {
+            return None;
+        }
+        self.fact.text.split_once("://").map(|(_, shown)| shown)
     }
 
     fn time(&self) -> Option<Time> {

@@ -19,7 +19,7 @@ struct ReviewPage<'a> {
 
 /// Writes the review as one HTML file.
 pub fn review_page(review: &ReviewSummary<'_>) -> String {
-    let only = review.plans.first().filter(|_| review.plans.len() == 1);
+    let only = if review.plans.len() == 1 { review.plans.first() } else { None };
     let links = only
         .map(|plan| ResourceLinks::new(&review.group.facts, &plan.overview).with_verdicts([&plan.judgement]))
         .unwrap_or_default();

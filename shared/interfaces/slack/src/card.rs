@@ -41,7 +41,10 @@ fn title(run: &Run) -> Option<String> {
 fn pull_request(run: &Run) -> Option<Value> {
     let url = run.purpose.as_ref().and_then(|purpose| purpose.pull_request.as_ref());
     // The job names this URL, and the card of a pull request must not lead anywhere else.
-    let planned_for = run.on_merge.as_ref().filter(|_| run.awaits_merge()).map(|on_merge| &on_merge.pull_request);
+    let planned_for = match &run.on_merge {
+        Some(on_merge) if run.awaits_merge() => Some(&on_merge.pull_request),
+        _ => None,
+    };
     let url = url.filter(|url| planned_for.is_none_or(|id| PullRequestId::of(url).is_some_and(|of| of.is_same(id))));
     let name = |id: &PullRequestId| format!("{}#{}", inert(id.repository.as_str()), id.number);
     let label = match run.pull_request().map(|source| &source.id).or(planned_for) {

@@ -14,7 +14,7 @@ const ANSWER_LIMIT: u64 = 1024 * 1024;
 
 /// A bot's token from the value of a parameter. `None` if that cannot be one.
 pub fn bot_token(value: &str) -> Option<Token> {
-    Token::new(value).filter(|_| value.trim().len() <= 1024)
+    if value.trim().len() <= 1024 { Token::new(value) } else { None }
 }
 
 /// Why there is no client.

@@ -60,12 +60,12 @@ fn paragraph(facts: &[Fact], max_chars: usize) -> Vec<Value> {
 
         // A summary ends with the count of what it leaves out.
         let value = truncate(&fact.text, if fact.kind == FactKind::Summary { 2 * max_chars } else { max_chars });
-        match value.split_once("://").filter(|_| fact.is_link) {
+        match value.split_once("://") {
             // The proposer names this URL, so the text shows where it leads.
-            Some((_, shown)) => parts.push(link(&fact.text, shown)),
-            None if value.is_empty() => {}
-            None if fact.is_prose() => parts.extend(prose(&value)),
-            None => parts.push(text(&if fact.at.is_some() { format!("{value} ") } else { value })),
+            Some((_, shown)) if fact.is_link => parts.push(link(&fact.text, shown)),
+            _ if value.is_empty() => {}
+            _ if fact.is_prose() => parts.extend(prose(&value)),
+            _ => parts.push(text(&if fact.at.is_some() { format!("{value} ") } else { value })),
         }
         parts.extend(fact.at.map(date));
 

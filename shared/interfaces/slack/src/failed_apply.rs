@@ -11,7 +11,10 @@ impl Message {
     /// Reports that an approved run has failed. `has_failure_links` is whether the installation has *See why*.
     pub fn failed_apply(subject: &Subject<'_>, has_failure_links: bool) -> Option<Self> {
         let run = subject.run;
-        let failure = run.failure.as_ref().filter(|_| run.has_failed_after_approval())?;
+        if !run.has_failed_after_approval() {
+            return None;
+        }
+        let failure = run.failure.as_ref()?;
         let may_have_changed =
             matches!(failure.reason, FailureReason::ApplyErrored | FailureReason::ApplyOutcomeUnknown)
                 || run.applied_state().is_some();

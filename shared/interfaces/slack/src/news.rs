@@ -63,7 +63,10 @@ impl Message {
         let run = subject.run;
         // After a failure in a pull request, the lock is the first step of its checklist.
         let is_step = run.pull_request().is_some() && run.state_lock_in_the_way().is_some();
-        let lock = run.remaining_state_lock().filter(|_| !is_step)?;
+        if is_step {
+            return None;
+        }
+        let lock = run.remaining_state_lock()?;
         let fields = [
             workspace(subject),
             field("Apply", run.id.as_str()),

@@ -22,7 +22,7 @@ pub(crate) fn status(run: &Run) -> Option<(&'static str, String)> {
     let because = |cause: Outdated| format!(", because {}", cause.clause());
     let is_undecided =
         run.status <= Status::AwaitingApproval && run.status != Status::Queued && run.awaited().is_empty();
-    let planned_again = run.pull_request().and_then(|source| source.outdated).filter(|_| is_undecided);
+    let planned_again = run.pull_request().and_then(|source| source.outdated);
 
     Some(match (run.outdated(), planned_again) {
         _ if run.was_replaced() => {
@@ -31,7 +31,7 @@ pub(crate) fn status(run: &Run) -> Option<(&'static str, String)> {
         }
         (Some(Outdated::Expired), _) if run.awaits_merge() => ("plan expired", String::new()),
         (Some(cause), _) => ("plan not used", because(cause)),
-        (None, Some(cause)) => ("planning again", because(cause)),
+        (None, Some(cause)) if is_undecided => ("planning again", because(cause)),
         _ if run.is_ready_for_merge() => ("planned", String::new()),
         _ if is_forbidden(run) => ("forbidden by the policy", String::new()),
         _ if run.has_merged_plan() && is_undecided => ("checking the merged plan", String::new()),

@@ -41,8 +41,10 @@ impl Message {
         let mut blocks = vec![title, json!({ "type": "section", "fields": fields }), section(&text)];
         // What a pull request needs is in its comment, which can change.
         let has_comment = run.pull_request().is_some() || run.awaits_merge();
-        let steps = checklist::of(subject, &Surroundings::default());
-        blocks.extend(checklist::block(&steps, steps.state.in_words()).filter(|_| !has_comment));
+        if !has_comment {
+            let steps = checklist::of(subject, &Surroundings::default());
+            blocks.extend(checklist::block(&steps, steps.state.in_words()));
+        }
         blocks.push(footer(run, &[]));
         blocks.extend(run_card::buttons_after_end(subject, has_failure_links));
         Some(Self { text: format!("{place}: {headline}"), blocks })

@@ -136,8 +136,10 @@ impl PullRequestRuns<'_> {
         let approved = Vec::from_iter(self.runs.iter().filter(|run| run.waits()).map(|run| run.subject.run));
         let has_review = self.runs.iter().any(|run| run.surroundings.route == ApprovalRoute::ReviewLink);
 
-        let console = self.console.filter(|_| !has_review);
-        let end = Vec::from_iter(console.into_iter().flat_map(|url| [text(" "), link(url, "Open in console")]));
+        let end = match self.console {
+            Some(url) if !has_review => vec![text(" "), link(url, "Open in console")],
+            _ => Vec::new(),
+        };
 
         let (mut row, mut batches): (Vec<_>, Vec<_>) = self.failures().into_iter().chain(self.renewal()).unzip();
         if !approved.is_empty() {
@@ -268,8 +270,10 @@ impl Layout<'_> {
         let mut lines = [self.advice(&others), outcome::lines(&self.all.not_waiting())].concat();
         lines.extend(self.all.deferred_line());
         blocks.extend((!lines.is_empty()).then(|| rich_text(&Vec::from_iter(on_lines(lines)))));
-        blocks.extend(self.all.number.and_then(|_| self.all.state_line().to_block()));
-        let console = self.all.console.filter(|_| self.route != ApprovalRoute::ReviewLink);
+        if self.all.number.is_some() {
+            blocks.extend(self.all.state_line().to_block());
+        }
+        let console = if self.route == ApprovalRoute::ReviewLink { None } else { self.all.console };
         blocks.extend(facts::links(&[(console, "Open in console")]));
         let (row, batches) = self.buttons(covered);
         blocks.push(buttons::row(&row));
@@ -285,7 +289,7 @@ impl Layout<'_> {
         for summary in others.iter().take(MAX_NAMED_RUNS) {
             let Surroundings { page, console, .. } =
                 self.all.runs.iter().find(|run| run.subject.run.id == summary.run.id)?.surroundings;
-            let url = page.as_ref().or(console.as_ref()).filter(|_| self.route != ApprovalRoute::ReviewLink);
+            let url = if self.route == ApprovalRoute::ReviewLink { None } else { page.as_ref().or(console.as_ref()) };
             let name = truncate(&summary.workspace, MAX_NAME_CHARS);
             parts.push(text(if parts.is_empty() { "• " } else { "\n• " }));
             parts.push(url.map_or_else(|| text(&name), |url| link(url, &name)));

@@ -145,12 +145,15 @@ fn result(subject: &Subject<'_>, surroundings: &Surroundings) -> Vec<Value> {
     };
     // With review links, the console may have no other way in.
     let has_review = surroundings.route == ApprovalRoute::ReviewLink;
-    let console = surroundings.console.as_deref().filter(|_| !has_review);
-    end.extend(console.into_iter().flat_map(|url| [text(" "), link(url, "Open in console")]));
+    if !has_review && let Some(url) = &surroundings.console {
+        end.extend([text(" "), link(url, "Open in console")]);
+    }
 
-    let row = match about(run).filter(|_| run.is_ready_for_merge()) {
-        Some(about) => Some(buttons::row(&buttons::before_merge(&about, "Reject…", has_review))),
-        None => buttons_after_end(subject, surroundings.has_failure_links),
+    let row = match about(run) {
+        Some(about) if run.is_ready_for_merge() => {
+            Some(buttons::row(&buttons::before_merge(&about, "Reject…", has_review)))
+        }
+        _ => buttons_after_end(subject, surroundings.has_failure_links),
     };
     let mut state = StateLine::new(&[(subject, surroundings)]);
     // Without a pull request, the line about the run says all that there is to wait for.
@@ -163,8 +166,13 @@ fn result(subject: &Subject<'_>, surroundings: &Surroundings) -> Vec<Value> {
 
 pub(crate) fn buttons_after_end(subject: &Subject<'_>, has_failure_links: bool) -> Option<Value> {
     let run = subject.run;
-    let see_why = (has_failure_links && outcome::has_errors(run)).then(|| buttons::see_why(&About::ended(run)));
+    let mut row = Vec::new();
+    if has_failure_links && outcome::has_errors(run) {
+        row.push(buttons::see_why(&About::ended(run)));
+    }
     // The next push or the fresh run follows by itself.
-    let renew = renewal(subject).filter(|_| !run.awaits_merge() && run.outdated().is_none());
-    Some(Vec::from_iter(see_why.into_iter().chain(renew))).filter(|row| !row.is_empty()).map(|row| buttons::row(&row))
+    if !run.awaits_merge() && run.outdated().is_none() {
+        row.extend(renewal(subject));
+    }
+    if row.is_empty() { None } else { Some(buttons::row(&row)) }
 }

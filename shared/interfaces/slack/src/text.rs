@@ -83,16 +83,15 @@ pub(crate) fn pieces(text: &str) -> Option<Vec<String>> {
         if needed > TEXT_LIMIT {
             return None;
         }
-        match pieces.last_mut().filter(|_| needed <= room) {
-            Some(piece) => {
-                piece.push('\n');
-                piece.push_str(line);
-                room -= needed;
-            }
-            None => {
-                pieces.push(line.to_owned());
-                room = TEXT_LIMIT - length(line);
-            }
+        if needed <= room
+            && let Some(piece) = pieces.last_mut()
+        {
+            piece.push('\n');
+            piece.push_str(line);
+            room -= needed;
+        } else {
+            pieces.push(line.to_owned());
+            room = TEXT_LIMIT - length(line);
         }
     }
     // Slack refuses an element without text.

@@ -180,7 +180,7 @@ impl<'a> Described<'a> {
             State::Passed => ("completed", Some("success")),
             State::Failed => ("completed", Some("failure")),
         };
-        let buttons = BUTTONS.iter().filter(|_| status.has_actions).map(|(command, label, description)| {
+        let buttons = BUTTONS.iter().map(|(command, label, description)| {
             json!({ "identifier": command, "label": label, "description": description })
         });
         Self {
@@ -191,7 +191,7 @@ impl<'a> Described<'a> {
             details_url: status.page.as_deref(),
             external_id: pull_request.to_string(),
             output: json!({ "title": status.line(), "summary": TEXT }),
-            actions: buttons.collect(),
+            actions: if status.has_actions { buttons.collect() } else { Vec::new() },
         }
     }
 }

@@ -121,8 +121,10 @@ impl GitHub {
 
         let request = Request::post("/graphql", json!({ "query": LAST_EDIT, "variables": { "id": node_id } }));
         let answer: Value = self.app.graphql.send(&self.token().await?, request).await?.json()?;
-        let node = answer.pointer("/data/node").filter(|_| answer.get("errors").is_none());
-        let node = node.and_then(|node| EditedComment::deserialize(node).ok());
+        if answer.get("errors").is_some() {
+            return Err(CallError::unreadable());
+        }
+        let node = answer.pointer("/data/node").and_then(|node| EditedComment::deserialize(node).ok());
         let EditedComment { last_edited_at, is_minimized, author, editor } = node.ok_or_else(CallError::unreadable)?;
         let is_by_author = !is_minimized && !author.is_null() && (last_edited_at.is_none() || editor == author);
         Ok(Some(LastEdit { at: last_edited_at.unwrap_or(created_at).timestamp(), is_by_author }))

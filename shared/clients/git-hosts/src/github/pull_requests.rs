@@ -100,7 +100,7 @@ impl GitHub {
             is_draft: pull_request.draft,
             address: pull_request.html_url,
             // Before a merge, this is a commit that GitHub has made to try it.
-            merged_as: pull_request.merge_commit_sha.filter(|_| pull_request.merged),
+            merged_as: if pull_request.merged { pull_request.merge_commit_sha } else { None },
             is_merge_unknown: false,
             is_from_fork: repository(&pull_request.head).is_none_or(|id| Some(id) != repository(&pull_request.base)),
             head: pull_request.head.sha,

@@ -132,7 +132,9 @@ impl GitHub {
         for (user, state, commit, at) in newest.into_values() {
             let is_approval = state == "APPROVED" && commit.as_ref() == Some(&pull_request.head);
             let is_request = state == "CHANGES_REQUESTED";
-            result.approved_at.extend(at.filter(|_| is_approval).map(|at| (user.id, at.timestamp())));
+            if is_approval && let Some(at) = at {
+                result.approved_at.insert(user.id, at.timestamp());
+            }
             // In a public repository, everybody can write reviews.
             if state != "DISMISSED" && self.can_write(&user).await? {
                 result.changes_requested |= is_request;
@@ -149,7 +151,10 @@ impl GitHub {
         let variables = json!({ "owner": self.owner, "name": self.name, "number": number });
         let request = Request::post("/graphql", json!({ "query": REVIEW_CONTEXT, "variables": variables }));
         let answer: Value = self.app.graphql.send(&self.token().await?, request).await?.json()?;
-        let found = answer.pointer("/data/repository/pullRequest").filter(|_| answer.get("errors").is_none());
+        if answer.get("errors").is_some() {
+            return Err(CallError::unreadable());
+        }
+        let found = answer.pointer("/data/repository/pullRequest");
         let found =
             found.and_then(|found| ContextResponse::deserialize(found).ok()).ok_or_else(CallError::unreadable)?;
 
@@ -182,7 +187,7 @@ impl GitHub {
         let is_push = |one: &&Activity| matches!(one.activity_type.as_str(), "push" | "force_push");
         let push = activities.iter().filter(is_push).find(|one| one.after == pull_request.head);
         let pushed_at = push.and_then(|push| push.timestamp).map(Moment::timestamp);
-        let forced_at = pushed_at.filter(|_| push.is_some_and(|push| push.activity_type == "force_push"));
+        let forced_at = if push.is_some_and(|push| push.activity_type == "force_push") { pushed_at } else { None };
 
         // Times have whole seconds. Within the second of a force push, a review can be older than it.
         let is_later = |at: Timestamp| Some(at) > context.last_force_push.max(forced_at) && Some(at) >= pushed_at;

@@ -104,7 +104,7 @@ impl GitLab {
             stacked_on: None,
             is_from_fork: found.source_project_id != Some(found.target_project_id),
             author: found.author.into(),
-            merged_by: found.merge_user.filter(|_| is_merged).map(Account::from),
+            merged_by: if is_merged { found.merge_user.map(Account::from) } else { None },
             pipeline: self.pipeline_of(&head, found.head_pipeline).await?,
             head,
         }))

@@ -78,7 +78,10 @@ impl GitLab {
         let variables = json!({ "note": format!("gid://gitlab/Note/{note}") });
         let request = Request::post("/graphql", json!({ "query": LAST_EDIT, "variables": variables }));
         let answer: Value = self.graphql.send(&self.token, request).await?.json()?;
-        let note = answer.pointer("/data/note").filter(|_| answer.get("errors").is_none());
+        if answer.get("errors").is_some() {
+            return Err(CallError::unreadable());
+        }
+        let note = answer.pointer("/data/note");
         let note =
             note.and_then(|note| Option::<EditedNote>::deserialize(note).ok()).ok_or_else(CallError::unreadable)?;
 

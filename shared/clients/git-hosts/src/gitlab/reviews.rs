@@ -90,7 +90,8 @@ fn target_change(note: &Note) -> Option<TargetChange> {
 fn approves(at: Option<Moment>, versions: &[Version], head: &CommitId) -> bool {
     let approved = match at {
         Some(at) => versions.iter().filter(|version| version.created_at <= at).max_by_key(|version| version.created_at),
-        None => versions.first().filter(|_| versions.len() == 1),
+        None if versions.len() == 1 => versions.first(),
+        None => None,
     };
     approved.is_some_and(|version| version.head_commit_sha.as_ref() == Some(head))
 }

@@ -188,9 +188,12 @@ impl GitHubMessage<'_> {
             }
             ("check_suite", "completed") => {
                 let suite = payload.check_suite?;
-                let is_own = self.is_own(suite.app);
                 let here = suite.pull_requests.into_iter().filter(|each| each.base.repo.id == payload.repository.id);
-                Event::Changed(here.filter(|_| !is_own).map(|each| id(each.number)).collect())
+                if self.is_own(suite.app) {
+                    Event::nothing()
+                } else {
+                    Event::Changed(here.map(|each| id(each.number)).collect())
+                }
             }
             _ => Event::nothing(),
         })

@@ -51,8 +51,10 @@ impl Lister<'_> {
         }
         open.sort_by_key(|step| step.code.state());
 
-        let counted =
-            run.filter(|_| matches!(forecast, Some(MergeForecast::Approved | MergeForecast::NeedsApproval { .. })));
+        let counted = match forecast {
+            Some(MergeForecast::Approved | MergeForecast::NeedsApproval { .. }) => run,
+            _ => None,
+        };
         let approved = counted.and_then(Step::approved);
         let is_by_review = counted.is_some_and(|run| run.agreements.is_empty()) && approved.is_some();
         let reviewed = (has_review && !is_by_review).then(|| Step::done(StepCode::Review, self.reviewed_by()));

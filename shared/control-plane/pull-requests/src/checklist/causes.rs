@@ -20,20 +20,32 @@ impl Lister<'_> {
         let is_affected = |step: &Step| {
             !step.is_done && step.code.state() > ChangeState::Blocked && step.code != StepCode::WaitForPlan
         };
-        let has_ended = checklist.state.is_failure() || checklist.state == ChangeState::Applied;
-        let Some(position) = checklist.steps.iter().position(is_affected).filter(|_| !has_ended) else {
+        if checklist.state.is_failure() || checklist.state == ChangeState::Applied {
+            return checklist;
+        }
+        let Some(position) = checklist.steps.iter().position(is_affected) else {
             return checklist;
         };
 
-        // Once a run is approved, the lock of its plan can be long gone. Its task looks again.
         let is_undecided = run.is_preview() || run.status == Status::AwaitingApproval;
         let has_lent = self.situation.open_removal(self.workspace).is_some();
-        let lock = self.state_lock().filter(|_| is_undecided || has_lent || run.state_lock_wait().is_some());
-        let permission = self.missing_permission(run).filter(|_| is_undecided);
         let needs_approval = checklist.open().any(|step| step.code == StepCode::Approve);
-        let refused = self.revert_refused().filter(|_| needs_approval);
-        let source = self.wait_for_source().filter(|_| needs_approval);
-        let causes = Vec::from_iter([self.merge_or_revert(), refused, permission, lock, source].into_iter().flatten());
+
+        let mut causes = Vec::new();
+        causes.extend(self.merge_or_revert());
+        if needs_approval {
+            causes.extend(self.revert_refused());
+        }
+        if is_undecided {
+            causes.extend(self.missing_permission(run));
+        }
+        // Once a run is approved, the lock of its plan can be long gone. Its task looks again.
+        if is_undecided || has_lent || run.state_lock_wait().is_some() {
+            causes.extend(self.state_lock());
+        }
+        if needs_approval {
+            causes.extend(self.wait_for_source());
+        }
         if causes.is_empty() {
             return checklist;
         }

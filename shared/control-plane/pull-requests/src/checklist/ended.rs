@@ -29,7 +29,11 @@ impl Lister<'_> {
         }
 
         let replan = self.plan_again();
-        let (comment, retry) = if run.is_preview() {
+        let needs_other_files = step.code == StepCode::ImportOrRename
+            || (run.is_preview() && failure.known_cause().is_some_and(|cause| !cause.allows_repeating()));
+        let (comment, retry) = if needs_other_files {
+            (None, None)
+        } else if run.is_preview() {
             (replan.comment.as_deref(), Some(replan.action.trim_end_matches('.').to_owned()))
         } else if self.situation.superseded_by(self.workspace).is_some_and(|newer| newer.is_withdrawn) {
             // A retry applies the newest files, which people do not want.
@@ -43,12 +47,11 @@ impl Lister<'_> {
                 FailureReason::InitFailed | FailureReason::PlanErrored | FailureReason::ApplyErrored
             );
         let fix = if self.situation.stage() == Stage::Merged { "merge a fix" } else { "push a fix" };
-        let needs_other_files = step.code == StepCode::ImportOrRename
-            || (run.is_preview() && failure.known_cause().is_some_and(|cause| !cause.allows_repeating()));
-        let comment = comment.filter(|_| !needs_other_files);
-        let retry = retry.filter(|_| !needs_other_files).map(|words| format!("{words} to retry"));
+        let retry = retry.map(|words| format!("{words} to retry"));
 
-        step.places.extend(see_why.as_ref().map(|_| self.log_place()));
+        if see_why.is_some() {
+            step.places.push(self.log_place());
+        }
         // Once the steps of its causes are taken, only the retry is left.
         let is_mended_outside = match failure.known_cause() {
             Some(FailureCause::PermissionDenied) => !failure.denied.is_empty(),
@@ -93,12 +96,13 @@ impl Lister<'_> {
         let run = situation.newest_run(workspace);
         let is_merged = situation.stage() == Stage::Merged;
         let rejection = situation.rejection(workspace).or(run).and_then(Run::rejected_by);
-        let canceled_run =
-            run.filter(|run| !run.is_preview() && !run.has_made_way()).and_then(|run| run.cancel.as_ref()?.by.person());
-        let canceled_commit = situation.canceled_by(workspace).filter(|_| situation.awaits_merge(workspace));
+        let canceled_run = run
+            .filter(|run| is_merged && !run.is_preview() && !run.has_made_way())
+            .and_then(|run| run.cancel.as_ref()?.by.person());
+        let canceled_commit = if situation.awaits_merge(workspace) { situation.canceled_by(workspace) } else { None };
         let canceler = situation.withdrawn_by(workspace).or(canceled_commit.map(|by| by.name()));
 
-        let (state, what) = match (rejection, canceler.or(canceled_run.filter(|_| is_merged).map(|by| by.as_str()))) {
+        let (state, what) = match (rejection, canceler.or(canceled_run.map(|by| by.as_str()))) {
             (Some(by), _) => (ChangeState::Rejected, format!("It was rejected by {}", by.name())),
             (None, Some(by)) => (ChangeState::Canceled, format!("It was stopped by {by}")),
             _ if is_merged && situation.survey.undone_by.contains_key(workspace) => {

@@ -23,7 +23,10 @@ impl Lister<'_> {
             return Some(self.step_of_stalled_upstream().unwrap_or_else(follow));
         }
 
-        let newer = situation.superseded_by(workspace).filter(|_| situation.is_unapplied(workspace))?;
+        let newer = situation.superseded_by(workspace)?;
+        if !situation.is_unapplied(workspace) {
+            return None;
+        }
         let name = &newer.name;
         match newer.upload {
             Upload::Done(_) => None,

@@ -71,19 +71,20 @@ impl Lister<'_> {
         if let Some(text) = situation.other_target(workspace) {
             warnings.push(format!("{text} A merge into this branch starts no apply."));
         }
-        let holder = situation.holder(workspace);
-        if let Some(holder) =
-            holder.filter(|_| !situation.holds(workspace) && !situation.enforces_reservation(workspace))
+        if let Some(holder) = situation.holder(workspace)
+            && !situation.holds(workspace)
+            && !situation.enforces_reservation(workspace)
         {
             warnings.push(format!(
                 "An apply can undo #{}, which is not merged. To block such applies, remove `pull_requests.reserve: false` from the workspace.",
                 holder.number
             ));
         }
-        let shortage = situation.lack_of_approvers(workspace).filter(|_| !situation.has_too_few_approvers(workspace));
-        warnings.extend(
-            shortage.map(|step| format!("Only an auto-approval can apply this. {}", Step::to_refusal(&[step]))),
-        );
+        if let Some(step) = situation.lack_of_approvers(workspace)
+            && !situation.has_too_few_approvers(workspace)
+        {
+            warnings.push(format!("Only an auto-approval can apply this. {}", Step::to_refusal(&[step])));
+        }
         warnings
     }
 }

@@ -98,7 +98,7 @@ impl SideKeeper<'_, '_> {
         let is_applied = last_reading(context.store, workspace)
             .await?
             .is_some_and(|run| run.bundle.digest == files.bundle && !run.looks_for_drift());
-        let files = BranchBundle { plan: files.plan.clone().filter(|_| !is_applied), ..files.clone() };
+        let files = BranchBundle { plan: if is_applied { None } else { files.plan.clone() }, ..files.clone() };
         let view = surveyor.with_files(&branch.situation, workspace, &files).await?;
         let mut contents = Box::pin(surveyor.contents(&view, workspace)).await?;
         if let Some(uploader) = newest.upload.as_ref().and_then(|upload| upload.uploader.as_ref())
@@ -136,7 +136,7 @@ impl SideKeeper<'_, '_> {
 
         // Whoever has proposed an earlier attempt stays a proposer.
         let is_attempt = |run: &&Run| !run.is_preview() && !run.has_succeeded() && run.bundle.digest == files.bundle;
-        let attempt = situation.side_run(workspace).filter(is_attempt).filter(|_| !side.has_newer_outputs());
+        let attempt = if side.has_newer_outputs() { None } else { situation.side_run(workspace).filter(is_attempt) };
         let proposer = attempt.map(|run| Some(run.proposer.person.clone()));
         add_to_own(&mut merges, IncludedMerge::new(own_name(id), proposer.into_iter().collect()));
 

@@ -77,7 +77,9 @@ impl SideKeeper<'_, '_> {
             entry.run = Some(run.id.clone());
             self.situation.refresh(run);
         }
-        if let Some(id) = entry.overtaken.as_ref().filter(|_| entry.run.is_none()) {
+        if entry.run.is_none()
+            && let Some(id) = &entry.overtaken
+        {
             self.situation.refresh(RunRow::load(store, id).await?.run);
         }
         let side = Side {

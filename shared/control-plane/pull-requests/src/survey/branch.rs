@@ -91,8 +91,10 @@ impl Surveyor<'_> {
                 return newest.record(self.store, workspace).await;
             }
         }
-        let own = situation.reported(workspace).filter(|_| later.list.is_empty());
-        match own.and_then(|own| BranchBackend::from_result(&own.result)) {
+        if !later.list.is_empty() {
+            return Ok(());
+        }
+        match situation.reported(workspace).and_then(|own| BranchBackend::from_result(&own.result)) {
             Some(own) => own.record(self.store, workspace).await,
             None => Ok(()),
         }
@@ -137,7 +139,9 @@ impl Surveyor<'_> {
         for (landing, change) in landings.list.iter().zip(changes).rev() {
             let plan = self.plan_of_landing(landing, workspace).await?;
             // A reviewed merge that restores an earlier configuration byte for byte leaves nothing of what came in between.
-            if let Some(plan) = plan.as_ref().filter(|_| change.arrival == Arrival::Reviewed) {
+            if change.arrival == Arrival::Reviewed
+                && let Some(plan) = &plan
+            {
                 let is_restored = |run: &Option<Run>| run.as_ref().is_some_and(|run| run.has_configuration_of(plan));
                 match kept.iter().rposition(|(.., earlier)| is_restored(earlier)) {
                     Some(position) => kept.truncate(position + 1),
@@ -217,7 +221,10 @@ impl Surveyor<'_> {
             // A job can also report a merge under the number of its pull request.
             (Some(ReportedResult::Uploaded { .. }) | None, Some(number)) => {
                 let record = records::find(self.store, &self.sibling(number)).await?;
-                let run = self.run(record.runs.get(workspace).filter(|_| !self.predates_merge(&record))).await?;
+                if self.predates_merge(&record) {
+                    return Ok(None);
+                }
+                let run = self.run(record.runs.get(workspace)).await?;
                 Ok(run.filter(|run| run.commit() == Some(&landing.commit)))
             }
             _ => Ok(None),

@@ -274,7 +274,9 @@ impl Surveyor<'_> {
             }
         }
 
-        if let Some(plan) = self.plan_of_pipeline(situation, workspace).await?.filter(|_| !gaps.is_empty()) {
+        if let Some(plan) = self.plan_of_pipeline(situation, workspace).await?
+            && !gaps.is_empty()
+        {
             let merge = StoppedMerge { plan: plan.id, people, gaps, push: Some(push.commit.clone()) };
             contents.held_back.push((self.id.clone(), Cause::MergeFailedEarlier, merge));
         }
@@ -296,10 +298,10 @@ impl Surveyor<'_> {
             run = self.run(Some(&fresh)).await?;
         }
         let may_be_preview = facts.merged_as.is_some() && self.predates_merge(&record);
-        if run
-            .as_ref()
-            .filter(|_| !may_be_preview)
-            .is_some_and(|run| has_no_changes(run) && current.is_none_or(|current| !is_overtaken(run, current)))
+        if !may_be_preview
+            && let Some(run) = &run
+            && has_no_changes(run)
+            && current.is_none_or(|current| !is_overtaken(run, current))
         {
             return Ok(());
         }
@@ -317,7 +319,10 @@ impl Surveyor<'_> {
 
         let people = self.people_behind(situation, workspace, &facts).await?;
         contents.earlier.push(IncludedMerge::new(format!("#{}", facts.number), people.clone()));
-        let Some(plan) = plan.filter(|_| facts.merged_as.is_some()) else { return Ok(()) };
+        let Some(plan) = plan else { return Ok(()) };
+        if facts.merged_as.is_none() {
+            return Ok(());
+        }
 
         let merge = StoppedMerge { plan, people, gaps: Vec::new(), push: None };
         if facts.target_branch == situation.facts.target_branch

@@ -137,9 +137,10 @@ impl Surveyor<'_> {
     ) -> Result<bool, Error> {
         let Some(number) = landing.number().filter(|number| *number != self.id.number) else { return Ok(false) };
         let record = records::find(self.store, &self.sibling(number)).await?;
-        let plan = match (record.runs.get(workspace).filter(|_| record.merged), &landing.result) {
-            (Some(run), _) | (None, Some(ReportedResult::Planned { run })) => self.run(Some(run)).await?,
-            (None, _) => None,
+        let plan = match (record.runs.get(workspace), &landing.result) {
+            (Some(run), _) if record.merged => self.run(Some(run)).await?,
+            (_, Some(ReportedResult::Planned { run })) => self.run(Some(run)).await?,
+            _ => None,
         };
         let Some(plan) = plan.filter(has_no_changes) else {
             return Ok(false);
@@ -315,7 +316,8 @@ impl Surveyor<'_> {
         let mut unaffected = BTreeSet::new();
         for landing in &list {
             let is_shared = list.iter().filter(|other| other.reported_commit == landing.reported_commit).count() > 1;
-            if let Some(facts) = landing.pull_request.as_ref().filter(|_| is_shared || landing.result.is_none())
+            if let Some(facts) = &landing.pull_request
+                && (is_shared || landing.result.is_none())
                 && let Some(StoredReport { report, is_preview: false }) =
                     find_stored_report(self.store, &self.sibling(facts.number), &facts.head).await?
                 && report.target.as_ref() == Some(&facts.target_branch)
@@ -425,7 +427,9 @@ fn add_commit(list: &mut Vec<Landing>, push: Landing, commit: &CommitNode, relat
             && related.iter().any(|one| Some(one.number) == merge.number())
     };
     let is_result = |facts: &PullRequestFacts| facts.merged_as.as_ref() == Some(&commit.id);
-    if let Some(merge) = list.iter_mut().find(is_part_of).filter(|_| !related.iter().any(is_result)) {
+    if let Some(merge) = list.iter_mut().find(is_part_of)
+        && !related.iter().any(is_result)
+    {
         merge.older_commits.push(push.commit);
         return false;
     }

@@ -78,14 +78,19 @@ impl<'a> KeptHistory<'a> {
 
     /// The known commits, if `commit` can be made to stand on their floor.
     pub(crate) async fn with(&mut self, commit: &CommitId) -> Result<Option<&KnownCommits>, CallError> {
-        let is_placed = self.place(commit).await? == Placement::Placed;
-        Ok(self.kept().await.commits.as_ref().filter(|_| is_placed))
+        if self.place(commit).await? != Placement::Placed {
+            return Ok(None);
+        }
+        Ok(self.kept().await.commits.as_ref())
     }
 
     async fn place(&mut self, commit: &CommitId) -> Result<Placement, CallError> {
         let (forge, is_unconnected) = (self.forge, self.unconnected.contains(commit));
         let Kept { commits, too_old, .. } = self.kept().await;
-        let Some(known) = commits.as_mut().filter(|_| !is_unconnected) else { return Ok(Placement::Unconnected) };
+        let Some(known) = commits else { return Ok(Placement::Unconnected) };
+        if is_unconnected {
+            return Ok(Placement::Unconnected);
+        }
         if known.stands_on_floor(commit) {
             return Ok(Placement::Placed);
         }
@@ -100,7 +105,9 @@ impl<'a> KeptHistory<'a> {
                 return Ok(Placement::Unconnected);
             }
         }
-        if let Some(floor) = known.lower_floor_for(commit).filter(|_| !known.stands_on_floor(commit)) {
+        if let Some(floor) = known.lower_floor_for(commit)
+            && !known.stands_on_floor(commit)
+        {
             let older = unless_refused(forge.commits_between(&floor, &known.floor).await)?.flatten();
             if let Some(older) = older {
                 known.add_older(&floor, older);
@@ -137,7 +144,8 @@ impl<'a> KeptHistory<'a> {
 
     /// Without the table, the forge is asked again.
     pub(super) async fn save(&mut self) {
-        if let Some(kept) = self.kept.as_ref().filter(|_| self.unsaved > 0)
+        if self.unsaved > 0
+            && let Some(kept) = &self.kept
             && let Err(error) = self.memo.write(self.store, kept, self.now).await
         {
             tracing::warn!(%error, "the history of the branch was not stored");

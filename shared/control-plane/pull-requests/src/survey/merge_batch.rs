@@ -30,8 +30,11 @@ impl Surveyor<'_> {
             };
             merges.extend(related.into_iter().map(|facts| (facts.number, facts)));
         }
+        if merges.len() < 2 {
+            return Ok(None);
+        }
         let last = merges.values().find(|facts| facts.merged_as.as_ref() == Some(situation.commit()));
-        let Some(last) = last.map(|facts| facts.number).filter(|_| merges.len() > 1) else { return Ok(None) };
+        let Some(last) = last.map(|facts| facts.number) else { return Ok(None) };
 
         let mut previews = Vec::new();
         for facts in merges.values() {

@@ -130,7 +130,9 @@ impl Surveyor<'_> {
         let (mut forecasts, mut frozen) = (Vec::new(), Vec::new());
         for run in plans_for_merge(situation) {
             let lock = LockRow::load(self.store, &run.workspace).await?;
-            frozen.extend(active_freeze(self.store, &lock).await?.map(|_| run.workspace.clone()));
+            if active_freeze(self.store, &lock).await?.is_some() {
+                frozen.push(run.workspace.clone());
+            }
             let forecast = match Box::pin(self.why_planned_again(context, situation, run, &lock.lock.lock)).await? {
                 Some(forecast) => forecast,
                 None => self.foresee_decision(situation, run, takes_decisions).await?,

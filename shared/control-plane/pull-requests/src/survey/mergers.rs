@@ -28,7 +28,10 @@ impl Surveyor<'_> {
         merge: &PullRequestFacts,
     ) -> Result<Option<Account>, ReconcileError> {
         let is_allowed = situation.rules(workspace).is_some_and(|rules| rules.reviewer_may_merge);
-        let Some(merger) = merge.merged_by.as_ref().filter(|_| is_allowed) else { return Ok(None) };
+        if !is_allowed {
+            return Ok(None);
+        }
+        let Some(merger) = &merge.merged_by else { return Ok(None) };
         // An unknown merger asks for two approvals, and a bot has no approval to keep.
         if !self.is_person(merger).await? || self.authors(merge).await?.contains(&merger.id) {
             return Ok(None);
@@ -79,7 +82,7 @@ impl Surveyor<'_> {
         if self.proposing_owner(situation, &proposed).await?.is_some() {
             free.extend(proposed);
         }
-        Ok(free.into_iter().filter_map(|(workspace, owner)| owner.map(|_| workspace.clone())).collect())
+        Ok(free.into_iter().filter(|(_, owner)| owner.is_some()).map(|(workspace, _)| workspace.clone()).collect())
     }
 
     /// Those of the workspaces in which an account is that of a person with the `propose` permission.
@@ -198,7 +201,10 @@ impl Surveyor<'_> {
         workspace: &WorkspaceId,
         merge: &PullRequestFacts,
     ) -> Result<bool, ReconcileError> {
-        let Some(merged_as) = merge.merged_as.as_ref().filter(|_| !merge.is_merge_unknown) else { return Ok(false) };
+        if merge.is_merge_unknown {
+            return Ok(false);
+        }
+        let Some(merged_as) = &merge.merged_as else { return Ok(false) };
         if *merged_as == merge.head {
             return Ok(true);
         }

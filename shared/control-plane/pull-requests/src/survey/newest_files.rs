@@ -104,7 +104,8 @@ impl Surveyor<'_> {
     async fn leads_to_run(&self, landing: &Landing, workspace: &WorkspaceId) -> Result<bool, Error> {
         let Some(number) = landing.number() else { return Ok(false) };
         let record = records::find(self.store, &self.sibling(number)).await?;
-        let run = match self.run(record.runs.get(workspace).filter(|_| !self.predates_merge(&record))).await? {
+        let id = if self.predates_merge(&record) { None } else { record.runs.get(workspace) };
+        let run = match self.run(id).await? {
             None => self.plan_of_landing(landing, workspace).await?,
             recorded => recorded,
         };
@@ -216,7 +217,10 @@ impl Surveyor<'_> {
         workspace: &WorkspaceId,
     ) -> Result<Option<Run>, ReconcileError> {
         let Some(run) = self.last_merge_run(workspace).await?.filter(is_open_apply) else { return Ok(None) };
-        let Some(source) = run.pull_request().filter(|_| !self.is_own(&run)) else { return Ok(None) };
+        let Some(source) = run.pull_request() else { return Ok(None) };
+        if self.is_own(&run) {
+            return Ok(None);
+        }
 
         let has_files = self.contains(&source.commit, situation.commit()).await?;
         Ok(has_files.then_some(run))

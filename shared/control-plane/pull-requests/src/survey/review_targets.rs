@@ -53,10 +53,10 @@ impl Surveyor<'_> {
         let updates = unless_refused(self.forge.branch_updates(branch).await)?.unwrap_or_default();
         let reaches_review =
             updates.iter().any(|one| one.before.is_none() && one.at.is_some_and(|created| created <= at));
-        let Some(newest) = updates.first().filter(|_| reaches_review && updates.len() <= MAX_PUSHES_TO_FORMER_TARGET)
-        else {
+        if !reaches_review || updates.len() > MAX_PUSHES_TO_FORMER_TARGET {
             return Ok(None);
-        };
+        }
+        let Some(newest) = updates.first() else { return Ok(None) };
         let former_heads = BTreeSet::from_iter(updates.iter().flat_map(|one| one.before.iter().chain([&one.after])));
 
         for number in unless_refused(self.forge.merges_with(&newest.after).await)?.unwrap_or_default() {

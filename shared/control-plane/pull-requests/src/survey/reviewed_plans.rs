@@ -15,7 +15,7 @@ impl Surveyor<'_> {
     pub(crate) async fn note_plans(&self, situation: &Situation, shown: &mut ShownPlans) -> Result<(), ReconcileError> {
         for (workspace, plan) in shown.undoubted() {
             // After the merge, the newest run is that of another commit.
-            let newest = situation.newest_run(workspace).filter(|_| situation.stage() == Stage::Open);
+            let newest = if situation.stage() == Stage::Open { situation.newest_run(workspace) } else { None };
             if !situation.applies_on_merge(workspace) {
                 // Plans go unnoticed from now on, so no review of this commit may count if the setting comes back.
                 plan.doubt = Some(Doubt::NotRecorded);

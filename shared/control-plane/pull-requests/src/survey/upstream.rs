@@ -40,7 +40,10 @@ impl Surveyor<'_> {
         let merges = landings.into_iter().take_while(|one| !one.has_no_changes).filter_map(|one| one.pull_request);
         for other in merges.filter(|other| other.number != situation.facts.number) {
             let record = records::find(self.store, &self.sibling(other.number)).await?;
-            for one in upstream.iter().filter(|_| !record.reverted.contains_key(workspace)) {
+            if record.reverted.contains_key(workspace) {
+                continue;
+            }
+            for one in &upstream {
                 let change = self.change_of_other(situation, one, &record, &other).await?;
                 changes.extend(change.filter(|change| !changes.contains(change)));
             }

@@ -93,7 +93,9 @@ async fn only_a_reviewed_merge_into_the_branch_has_its_uses_adopted() {
     {
         let world = world_with(1, json!({ "require": [] })).await;
         branch.clone_into(&mut world.forge.page().facts.target_branch);
-        world.forge.page().readiness.approved_by.retain(|_| is_reviewed);
+        if !is_reviewed {
+            world.forge.page().readiness.approved_by.clear();
+        }
         world.reports(&commit('a'), 2, 2).await;
         if is_merged {
             let mut page = world.forge.page();

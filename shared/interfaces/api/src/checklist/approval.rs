@@ -16,7 +16,9 @@ impl Step {
     pub fn approval(run: &Run, approvers: Option<&ApproversAnswer>) -> Self {
         let reachable =
             Vec::from_iter(approvers.iter().flat_map(|all| &all.approvers).filter(|one| !one.places.is_empty()));
-        if let Some(all) = approvers.filter(|_| reachable.is_empty()) {
+        if reachable.is_empty()
+            && let Some(all) = approvers
+        {
             return Self::no_approver(all);
         }
 

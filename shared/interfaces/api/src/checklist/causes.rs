@@ -105,8 +105,10 @@ impl Step {
             let action = step.action.trim_end_matches('.');
             let all = later.as_ref().map_or(action.to_owned(), |later| format!("{action}; then {later}"));
             if let Some(later) = later.replace(all) {
-                step.detail =
-                    step.detail.take().filter(|_| step.code == StepCode::Approve).or(Some(format!("Then {later}.")));
+                let keeps_detail = step.code == StepCode::Approve && step.detail.is_some();
+                if !keeps_detail {
+                    step.detail = Some(format!("Then {later}."));
+                }
             }
         }
         steps

@@ -127,7 +127,10 @@ impl NextStep {
 
     /// What the comment does, if the command is one.
     pub fn verb(&self) -> Option<Verb> {
-        let comment = self.command.as_ref().filter(|_| self.action == StepKind::Comment)?;
+        if self.action != StepKind::Comment {
+            return None;
+        }
+        let comment = self.command.as_ref()?;
         Some(Command::parse(comment).ok()?.verb)
     }
 }

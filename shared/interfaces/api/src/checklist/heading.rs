@@ -117,7 +117,10 @@ impl Heading {
                 has_noun = true;
                 count(names.len() as u64, "workspace")
             };
-            let detail = detail.filter(|_| *own == self.state).map(|text| format!(" ({text})")).unwrap_or_default();
+            let detail = match detail {
+                Some(text) if *own == self.state => format!(" ({text})"),
+                _ => String::new(),
+            };
             parts.push(format!("{} in {place}{detail}", own.in_words().to_lowercase()));
         }
 

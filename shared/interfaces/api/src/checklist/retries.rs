@@ -62,11 +62,17 @@ impl AdvisedWorkspace {
             return Some(self.renew(&run.id));
         }
         // The steps for an older run could undo what has happened since.
-        if let Some(later) = run.renewed_as.as_ref().or(now.successor).filter(|_| !run.unlocks()) {
+        if let Some(later) = run.renewed_as.as_ref().or(now.successor)
+            && !run.unlocks()
+        {
             return Some(self.continue_with(later));
         }
-        let holder = now.reserved_for.filter(|_| reason == Some(FailureReason::WorkspaceReserved))?;
-        Some(self.end_reservation(holder))
+        if reason == Some(FailureReason::WorkspaceReserved)
+            && let Some(holder) = now.reserved_for
+        {
+            return Some(self.end_reservation(holder));
+        }
+        None
     }
 
     fn retries(&self, run: &Run, now: Circumstances<'_>) -> Vec<NextStep> {

@@ -189,8 +189,11 @@ impl AdvisedWorkspace {
     /// For a cause of the pause, whose run can belong to an upstream workspace.
     pub(crate) fn resume(&self, run: Option<&RunId>, merge: Option<&PullRequestId>, can_dismiss: bool) -> Step {
         let step = Step::new(StepCode::Correct, "to resume, approve a full run of the newest commit, or revert.");
+        if !can_dismiss {
+            return step;
+        }
         let name = run.map(ToString::to_string).or(merge.map(|id| format!("--pull-request {}", id.number)));
-        let Some(name) = name.filter(|_| can_dismiss) else { return step };
+        let Some(name) = name else { return step };
 
         let command = format!("plangate dismiss {name} --workspace {} --reason TEXT", self.argument());
         let pull_request = if run.is_none() { merge.cloned() } else { None };

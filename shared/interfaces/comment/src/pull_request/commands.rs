@@ -58,9 +58,10 @@ pub(super) fn of_workspaces(
 }
 
 fn decisions(section: &Section<'_>, view: &RunView) -> String {
-    let Some(digest) = view.digest_to_approve().filter(|_| view.run.status == Status::AwaitingApproval) else {
+    if view.run.status != Status::AwaitingApproval {
         return String::new();
-    };
+    }
+    let Some(digest) = view.digest_to_approve() else { return String::new() };
     let id = &view.run.id;
     let name = inert(section.name);
 
@@ -71,9 +72,12 @@ fn decisions(section: &Section<'_>, view: &RunView) -> String {
     // Without a digest, the CLI shows the plan and asks.
     let projection = if can_comment { String::new() } else { format!(" --projection {digest}") };
     let in_cli = has_cli.then(|| format!("`plangate approve {id}{projection}`"));
-    let approve = in_comment.into_iter().chain(in_cli).reduce(|first, second| format!("{first} or {second}"));
-    let approve = approve
-        .filter(|_| !view.run.is_ready_for_merge() || section.approvers.is_some_and(|all| !all.approvers.is_empty()));
+    let can_approve = !view.run.is_ready_for_merge() || section.approvers.is_some_and(|all| !all.approvers.is_empty());
+    let approve = if can_approve {
+        in_comment.into_iter().chain(in_cli).reduce(|first, second| format!("{first} or {second}"))
+    } else {
+        None
+    };
     let reject = match section.can_decide {
         true => Some(code(&format!("/plangate reject {name} {REASON_PLACEHOLDER}"))),
         false => has_cli.then(|| format!("`plangate reject {id} --reason TEXT`")),
@@ -86,7 +90,9 @@ fn decisions(section: &Section<'_>, view: &RunView) -> String {
 /// The commands for all workspaces, and what became of the newest ones.
 pub(super) fn general(comment: &PullRequestComment<'_>) -> String {
     let mut text = String::new();
-    if let Some(example) = comment.workspaces.first().filter(|_| comment.takes_commands) {
+    if comment.takes_commands
+        && let Some(example) = comment.workspaces.first()
+    {
         let mut offered = comment.checklist.steps.iter().filter_map(|step| step.comment.as_deref());
         let can_apply = offered.any(|command| command.starts_with("/plangate apply"));
         let commands = [
@@ -100,9 +106,11 @@ pub(super) fn general(comment: &PullRequestComment<'_>) -> String {
         let example = code(&inert(&format!("/plangate plan {}", example.name)));
         text += &format!("\nCommands: {}. To plan one workspace: {example}\n", Vec::from_iter(possible).join(", "));
     }
-    let console =
-        comment.console.filter(|_| comment.some_lack_credentials).and_then(|url| link("Open in console", url));
-    text.extend(console.map(|link| format!("\n{link}{}\n", comment.credentials_note())));
+    if comment.some_lack_credentials
+        && let Some(link) = comment.console.and_then(|url| link("Open in console", url))
+    {
+        text += &format!("\n{link}{}\n", comment.credentials_note());
+    }
 
     let older = comment.answers.iter().rev().skip(usize::from(comment.shows_last_answer)).take(MAX_ANSWERS);
     let (answers, _) = take_fitting(older.map(answer), MAX_ANSWER_CHARS.saturating_sub(length(&text)));
@@ -111,12 +119,10 @@ pub(super) fn general(comment: &PullRequestComment<'_>) -> String {
 
 /// The last answer, while its reader is waiting for it.
 pub(super) fn current_answer(comment: &PullRequestComment<'_>) -> String {
-    comment
-        .answers
-        .last()
-        .filter(|_| comment.shows_last_answer)
-        .map(|last| format!("\n{}", answer(last)))
-        .unwrap_or_default()
+    match comment.answers.last() {
+        Some(last) if comment.shows_last_answer => format!("\n{}", answer(last)),
+        _ => String::new(),
+    }
 }
 
 fn answer(answer: &CommandAnswer) -> String {

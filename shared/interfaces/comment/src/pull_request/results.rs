@@ -91,7 +91,10 @@ fn result(section: &Section<'_>) -> Option<String> {
         return Some(format!("{}.", capital(&sentences(&truncate(remark, TEXT)))));
     }
     let run = &section.view()?.run;
-    let decision = run.decision.as_ref().filter(|_| run.status == Status::Applied)?;
+    if run.status != Status::Applied {
+        return None;
+    }
+    let decision = run.decision.as_ref()?;
     if decision.by.person().is_none() {
         return Some("Auto-approved.".to_owned());
     }

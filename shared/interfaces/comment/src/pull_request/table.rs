@@ -36,7 +36,7 @@ pub(super) fn write(entries: &[Entry<'_>], overall: ChangeState, room: usize) ->
         let state = section.state;
         let severities = summary.and_then(RunSummary::verdict).unwrap_or_default().rank();
         let words = (!is_uniform || summary.is_none()).then(|| format!("{}{}", sign(state), state.in_words()));
-        let approved = section.approval.filter(|_| !is_uniform).map(|_| "Approved".to_owned());
+        let approved = (!is_uniform && section.approval.is_some()).then(|| "Approved".to_owned());
         let changes = Vec::from_iter(summary.map(changes).into_iter().chain(approved).chain(words)).join(" · ");
         let findings = summary.and_then(RunSummary::verdict).map(findings_cell).unwrap_or_default();
         let row = Row {

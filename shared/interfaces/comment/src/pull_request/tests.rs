@@ -246,10 +246,11 @@ proptest! {
         let (view, change) = (run(kind, status, &name), change(count, &change_text));
         let change = RedactedPlanView::parse(change.bytes()).unwrap();
         let notes = [missing];
-        let step = Step::new(code, &notes[0]).with_detail(&notice);
-        let others = [Step::done(StepCode::Review, &answer), Step::new(StepCode::MergeThenApply, &folder)];
-        let steps = [step].into_iter().chain(others.into_iter().filter(|_| can_apply));
-        let checklist = Checklist::from_steps(steps.collect(), ChangeState::Waiting);
+        let mut steps = vec![Step::new(code, &notes[0]).with_detail(&notice)];
+        if can_apply {
+            steps.extend([Step::done(StepCode::Review, &answer), Step::new(StepCode::MergeThenApply, &folder)]);
+        }
+        let checklist = Checklist::from_steps(steps, ChangeState::Waiting);
         let contents = [
             SectionContent::Run { view: &view, change: Some(&change) },
             SectionContent::Run { view: &view, change: None },

@@ -236,8 +236,8 @@ impl<'a> Effects<'a> {
         finding.is_vague |= is_minor && description.as_ref().is_some_and(|description| !description.is_certain);
 
         // What the configuration does not set is not unknown: it gets the default.
-        let unset = resource.zip(attribute.as_deref()).filter(|_| is_about_access);
-        let unset = unset.filter(|(resource, name)| is_left_unset(resource, name, gaps));
+        let unset = resource.zip(attribute.as_deref());
+        let unset = unset.filter(|(resource, name)| is_about_access && is_left_unset(resource, name, gaps));
         if let Some((resource, name)) = unset {
             let risk = risk_of_default(resource, name, gaps);
             finding.is_vague = risk.is_none();
@@ -252,7 +252,8 @@ impl<'a> Effects<'a> {
         let actions = resource.map(|resource| &resource.actions);
         let is_about_settings = is_about_access || reason.is_some_and(FindingCode::is_harm);
         let is_new = actions.is_some_and(Actions::creates);
-        let unassessed = attribute.clone().filter(|_| finding.is_vague && is_new && !is_minor && unset.is_none());
+        let is_unassessed = finding.is_vague && is_new && !is_minor && unset.is_none();
+        let unassessed = if is_unassessed { attribute.clone() } else { None };
 
         let is_part_of_removal = match reason {
             Some(FindingCode::ProtectedDeleted | FindingCode::ProtectedReplaced | FindingCode::ProtectedForgotten) => {

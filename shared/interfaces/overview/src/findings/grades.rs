@@ -64,7 +64,7 @@ pub(super) fn apply(
     let target = Text::from(object.insert(name_target(resource)).clone());
     let place =
         attribute.map_or_else(|| target.clone(), |name| text!("{name} of {target}", name = Text::name(&name), target));
-    let reason = record.to_real_finding().map(|real| real.reason).filter(|_| is_graded);
+    let reason = if is_graded { record.to_real_finding().map(|real| real.reason) } else { None };
     // What can be seen is not the cause of this severity, so it becomes a detail.
     let effect = effect(reason);
     let mut visible =
@@ -76,8 +76,11 @@ pub(super) fn apply(
         }
         (headline.words, headline.briefs) = (std::mem::take(&mut visible.words), std::mem::take(&mut visible.briefs));
     }
-    details.insert(0, visible);
-    details.retain(|_| !finding.is_vague);
+    if finding.is_vague {
+        details.clear();
+    } else {
+        details.insert(0, visible);
+    }
     details.insert(
         0,
         if is_graded {

@@ -35,8 +35,9 @@ pub(super) fn from_record(record: &FindingRecord, judged: &Judged<'_>) -> Draft 
     if let Some(Detail::Rule(id)) = &found.detail {
         finding.custom_rule = Some(id.clone());
     }
-    let address = record.address.as_deref().filter(|_| !names_address);
-    finding.resources.extend(place(address, record.path.as_deref().filter(|_| !names_detail)));
+    let address = if names_address { None } else { record.address.as_deref() };
+    let path = if names_detail { None } else { record.path.as_deref() };
+    finding.resources.extend(place(address, path));
 
     if judged.assessment.hidden.is_guessed_credential(record)
         || judged.assessment.predicted.is_guessed_credential(record)
@@ -62,7 +63,10 @@ pub(super) fn join_verification(findings: &mut Vec<Draft>, records: &[FindingRec
     let is_migrated = records.iter().any(|record| record.detail() == Some(Detail::UnknownStateOrigin));
     let made_current = position(findings, FindingCode::MadeCurrent.code());
 
-    if let Some((state, made_current)) = position(findings, outside).zip(made_current).filter(|_| is_migrated) {
+    if is_migrated
+        && let Some(state) = position(findings, outside)
+        && let Some(made_current) = made_current
+    {
         if let Some(Draft { finding, headline, .. }) = findings.get_mut(state) {
             *headline =
                 say!("confirm-state", "No resource changes~. A person must confirm this migrated or repaired state");

@@ -136,7 +136,9 @@ pub(super) fn fold_old_addresses(findings: &mut [(Finding, String)]) {
     for (finding, workspaces) in findings {
         let [Subject { address, deposed: None, path: None, .. }] = finding.subjects.as_slice() else { continue };
         let main = by_old_address.get(&(address.clone(), workspaces.clone(), finding.severity));
-        if let Some(main) = main.filter(|_| finding.reasons == [FindingCode::ProtectedDeleted.code()]) {
+        if let Some(main) = main
+            && finding.reasons == [FindingCode::ProtectedDeleted.code()]
+        {
             let own_details = finding.to_texts().into_iter().skip(1).map(|text| fill(&text, &finding.objects));
             let texts = main.to_texts().into_iter().chain(own_details).collect();
             let Finding { objects, severe_details, .. } = main.clone();

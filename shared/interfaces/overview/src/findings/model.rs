@@ -256,7 +256,10 @@ impl Finding {
             (resources, place) => place.clone().unwrap_or(resources),
         };
         let is_named = self.objects.first().is_some_and(|object| self.headline.contains(&object.name));
-        let first = self.resources.first().filter(|_| !is_named && !self.unnamed_resources().is_empty());
+        let first = match self.resources.first() {
+            Some(first) if !is_named && !self.unnamed_resources().is_empty() => Some(first),
+            _ => None,
+        };
         let uncounted = if self.names_of_objects().is_some() { 0 } else { self.resources.len().saturating_sub(1) };
         let place = place.or_else(|| Some(and_more(first?, uncounted))).unwrap_or_default();
         let resources = Vec::from_iter([resources, self.named_ids()].into_iter().filter(|part| !part.is_empty()));

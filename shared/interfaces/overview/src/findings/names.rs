@@ -67,7 +67,10 @@ impl<'n> Namer<'n> {
                 Part::Owner(noun) => self.owners(noun),
                 _ => None,
             });
-            let holders = holders.as_ref().filter(|_| sentence.words.has(&|part| *part == Part::Holders));
+            let holders = match &holders {
+                Some(holders) if sentence.words.has(&|part| *part == Part::Holders) => Some(holders),
+                _ => None,
+            };
             names_holders |= holders.is_some();
             let objects = owners.as_ref().or(holders).unwrap_or(&self.objects);
             let objects: Vec<NamedObject> = objects.iter().map(NamedObject::from).collect();
@@ -174,7 +177,10 @@ fn renamed(object: &ObjectName, directory: &Directory) -> ObjectName {
     } else {
         let text = object.name.as_str();
         // The name of a role can be the id of something else.
-        let by_id = || identified(text, directory).filter(|_| !directory.has_name(&object.noun, text));
+        let by_id = || {
+            let entry = identified(text, directory)?;
+            if directory.has_name(&object.noun, text) { None } else { Some(entry) }
+        };
         directory.at(text).or_else(by_id).map(|entry| {
             let named = nouns::object(entry, directory);
             if named.noun.ends_with(&object.noun) { named } else { ObjectName { name: named.name, ..object.clone() } }

@@ -140,7 +140,10 @@ fn with_counted_lists(mut text: Text) -> Text {
 pub(super) fn further_names(text: &Text, last: &Text) -> Option<Text> {
     let is_names = |part: &Part| matches!(part, Part::Name(_) | Part::List(_));
     let (start, _) = last.parts().split_at(last.parts().iter().position(is_names)?);
-    let rest = text.parts().strip_prefix(start).filter(|_| !start.is_empty())?;
+    if start.is_empty() {
+        return None;
+    }
+    let rest = text.parts().strip_prefix(start)?;
     let ([names, end @ ..], [_, last_end @ ..]) = (rest, last.parts().strip_prefix(start)?) else { return None };
 
     if !is_names(names) {

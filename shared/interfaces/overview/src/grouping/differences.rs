@@ -108,7 +108,9 @@ impl Search<'_> {
             }
         }
 
-        if let Some(common) = common.filter(|_| absent > 0) {
+        if absent > 0
+            && let Some(common) = common
+        {
             let others = self.compared.iter().copied().filter(|index| !present.contains(index));
             self.unusual.push((others.collect(), format!("{} does not change", code(&common.item.name()))));
         }

@@ -71,7 +71,8 @@ pub(super) fn related(runs: &[GroupInput<'_>]) -> Vec<Vec<usize>> {
 
     for &(position, plan) in &plans {
         // Any two root modules have an output `id`.
-        let outputs = plan.outputs.iter().filter(|_| plan.resources.is_empty()).map(|one| &one.name);
+        let outputs = if plan.resources.is_empty() { plan.outputs.as_slice() } else { &[] };
+        let outputs = outputs.iter().map(|one| &one.name);
         for address in plan.resources.iter().chain(&plan.plan.drift).map(|one| &one.address).chain(outputs) {
             let [one, other] = [position, *first_with.entry(address).or_insert(position)].map(|at| root(&parents, at));
             parents.extend((one != other).then_some((one.max(other), one.min(other))));

@@ -230,7 +230,7 @@ impl Finder<'_> {
             _ if after.is_empty() => Edit::Item { start: "removes".to_owned(), item: label, end: String::new() },
             _ if before.is_empty() => Edit::Item { start: "sets".to_owned(), item: label, end: String::new() },
             _ => {
-                let texts = before.text().zip(after.text()).filter(|_| !place.is_condition);
+                let texts = if place.is_condition { None } else { before.text().zip(after.text()) };
                 let words = texts.and_then(|(old, new)| words::difference(place.keys[1]?, old, new));
                 Edit::Other(format!("{label} {}", words.as_deref().unwrap_or("changes")))
             }

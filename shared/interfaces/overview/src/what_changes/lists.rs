@@ -113,7 +113,7 @@ impl<'c> List<'c> {
         let (items, others): (Vec<_>, Vec<_>) = std::mem::take(&mut self.items).into_iter().partition(matters);
 
         let described = |item: &Item<'_>| {
-            let changed = item.entry().and_then(|entry| changes.of(entry)).filter(|_| verb != Verb::Destroy);
+            let changed = if verb == Verb::Destroy { None } else { item.entry().and_then(|entry| changes.of(entry)) };
             let description = changed.and_then(|one| resources::description(one, changes));
             (item.noun.clone(), description, changed.and_then(|one| one.entry.successor.clone()))
         };

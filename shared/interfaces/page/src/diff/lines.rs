@@ -53,7 +53,10 @@ impl<'a> LineValue<'a> {
 fn fold(value: &str) -> Option<(&str, usize)> {
     // Bytes are counted first, because almost all values are short.
     let length = (value.len() > MAX_UNFOLDED_CHARS).then(|| value.chars().count())?;
-    let (end, _) = value.char_indices().nth(BEGINNING_CHARS).filter(|_| length > MAX_UNFOLDED_CHARS)?;
+    if length <= MAX_UNFOLDED_CHARS {
+        return None;
+    }
+    let (end, _) = value.char_indices().nth(BEGINNING_CHARS)?;
     Some((value.get(..end)?, length))
 }
 

@@ -26,7 +26,7 @@ impl HtmlSafe for ResourceGroup<'_> {}
 
 impl ResourceGroup<'_> {
     fn only(&self) -> Option<&Member> {
-        self.group.members.first().filter(|_| self.group.members.len() == 1)
+        if let [only] = self.group.members.as_slice() { Some(only) } else { None }
     }
 
     fn identity(&self) -> &[Line] {

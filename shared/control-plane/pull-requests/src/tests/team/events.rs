@@ -89,7 +89,9 @@ impl Team {
             Event::Smuggle => {
                 self.smuggled = Some((pull.facts.author.id, 7_000 + self.request() as usize));
                 self.reruns_job(number).await;
-                self.smuggled.take_if(|_| withheld != Some(Withheld::MergedFiles));
+                if withheld != Some(Withheld::MergedFiles) {
+                    self.smuggled = None;
+                }
             }
             Event::PlanAgain => self.says(number, by, "plan").await,
             Event::Draft if is_open => {
@@ -109,7 +111,9 @@ impl Team {
             Event::Review if is_open => self.reviews(number, by).await,
             Event::DismissReview if pull.approval.is_some() => {
                 self.witness.note_dismissal(number);
-                self.host.get().pull(number).approval.take_if(|_| withheld != Some(Withheld::Dismissals));
+                if withheld != Some(Withheld::Dismissals) {
+                    self.host.get().pull(number).approval = None;
+                }
                 self.webhook(number).await;
             }
             Event::EditComment => self.host.get().pull(number).last_edit.as_mut()?.is_by_author = false,

@@ -104,7 +104,7 @@ async fn a_reviewed_revert_clears_a_forbidden_push_and_another_merge_does_not() 
         let policy = json!({ "schema": "plangate.policy.v1", "protect": [], "forbid": forbid });
         team.put(DocumentKind::Policy, "default", policy).await;
         let pushed = team.pushes_directly(ANA).await;
-        team.host.get().removes = pushed.first().copied().filter(|_| is_reverted);
+        team.host.get().removes = if is_reverted { pushed.first().copied() } else { None };
         team.lands_with(BOB, Resources::new(), true).await;
 
         team.lands(CLEO, BOB).await;

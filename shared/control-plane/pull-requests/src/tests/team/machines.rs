@@ -122,7 +122,7 @@ impl Team {
             is_push || changed.difference(&only_in_production).any(|(author, _)| *author != REVERT_IN_PRODUCTION);
         let affects_production = changed.is_empty() || changed.iter().any(|(author, _)| *author != REVERT_IN_STAGING);
         let merged = self.host.get().pulls.values().find(|pull| is_changed(pull)).map(|pull| pull.facts.number);
-        let named = number.or(merged.filter(|_| self.names_merges));
+        let named = if self.names_merges { number.or(merged) } else { number };
         let address = named.and_then(|number| self.host.get().pull(number).facts.address.as_ref()?.parse().ok());
         let purpose = Some(Purpose { commit: Some(commit.clone()), pull_request: address, ..Purpose::default() });
         let (mut workspaces, mut requests) = (Vec::<ReportedWorkspace>::new(), BTreeMap::new());
@@ -136,7 +136,8 @@ impl Team {
                 is_affected.then(|| self.bundle(&commit, number, is_staging))
             };
             let is_affected = bundle.is_some();
-            let Some(bundle) = bundle.filter(|_| !(is_staging && self.cannot_plan_staging)) else {
+            let bundle = if is_staging && self.cannot_plan_staging { None } else { bundle };
+            let Some(bundle) = bundle else {
                 let failed = ReportedResult::Failed { message: "no lock file".to_owned(), left_state: None };
                 let result = if is_affected { failed } else { ReportedResult::Unaffected {} };
                 workspaces.push(ReportedWorkspace { workspace: place, folder: String::new(), result, after });
@@ -207,11 +208,13 @@ impl Team {
 
     fn bundle(&self, commit: &CommitId, number: Option<u64>, is_staging: bool) -> String {
         let repository = self.host.get();
-        let mut files = match number.filter(|_| self.previews_merges) {
-            Some(number) => repository.configuration_of_merge(number, is_staging),
-            None => repository.configuration(commit, is_staging),
+        let mut files = match number {
+            Some(number) if self.previews_merges => repository.configuration_of_merge(number, is_staging),
+            _ => repository.configuration(commit, is_staging),
         };
-        files.extend(self.smuggled.filter(|_| number.is_some() || repository.withheld == Some(Withheld::MergedFiles)));
+        if number.is_some() || repository.withheld == Some(Withheld::MergedFiles) {
+            files.extend(self.smuggled);
+        }
         json!(files).to_string()
     }
 
@@ -522,11 +525,10 @@ impl Team {
     }
 
     pub(super) fn estate_of(&self, place: &WorkspaceId) -> &Resources {
-        self.staging
-            .as_ref()
-            .filter(|_| *place == workspace(STAGING))
-            .or(self.further.get(place))
-            .unwrap_or(&self.estate)
+        match &self.staging {
+            Some(staging) if *place == workspace(STAGING) => staging,
+            _ => self.further.get(place).unwrap_or(&self.estate),
+        }
     }
 
     fn shows_drift(&self, place: &WorkspaceId) -> bool {
@@ -587,9 +589,15 @@ impl Team {
                 release["before"]["fixes"] = json!(self.shown_fixes(workspace));
             }
             let service = json!({ "address": SERVICE, "mode": "managed", "type": "terraform_data", "change": release });
-            let rows = rows.chain((self.has_service && wanted != *estate).then_some(service));
-            let rows = rows.chain(self.further_change.clone().filter(|_| wanted != *estate));
-            let mut document = json!({ "plangate_plan": { "projection": 2 }, "format_version": "1.2", "resource_changes": Vec::from_iter(rows) });
+            let mut rows: Vec<_> = rows.collect();
+            if wanted != *estate {
+                if self.has_service {
+                    rows.push(service);
+                }
+                rows.extend(self.further_change.clone());
+            }
+            let mut document =
+                json!({ "plangate_plan": { "projection": 2 }, "format_version": "1.2", "resource_changes": rows });
             if self.shows_drift(workspace) {
                 let change = json!({ "actions": ["update"], "before": { "input": "as applied" }, "after": { "input": "by hand" },
                     "before_sensitive": {}, "after_sensitive": {}, "after_unknown": {} });

@@ -142,7 +142,9 @@ async fn a_review_counts_after_its_reviewer_has_left_if_they_had_access_at_the_m
 
         team.host.get().without_access.insert(BOB);
         team.host.get().pull(number).review_required = true;
-        team.host.get().pull(number).approval.take_if(|_| withdraws);
+        if withdraws {
+            team.host.get().pull(number).approval = None;
+        }
         team.approves(CLEO).await;
         let expected = (!leaves_first).then_some(if withdraws { Status::Canceled } else { Status::Applied });
         assert_eq!(team.world.applies().pop().map(|run| run.status), expected);

@@ -444,12 +444,10 @@ impl GitHost for Host {
                 .map(|by| by.id)
                 .zip(pull.approved_at)
                 .collect(),
-            target_changes: pull
-                .target_changes
-                .iter()
-                .filter(|_| repository.withheld != Some(Withheld::Targets))
-                .cloned()
-                .collect(),
+            target_changes: match repository.withheld {
+                Some(Withheld::Targets) => Vec::new(),
+                _ => pull.target_changes.clone(),
+            },
             approved_by,
             approved_without_access,
             changes_requested: pull.changes_requested,
@@ -515,12 +513,12 @@ impl GitHost for Host {
         let repository = self.request();
         let pull = &repository.pulls[&facts.number];
         let added = pull.own.iter().map(|(by, _)| by).filter(|by| **by < REVERT_IN_STAGING);
-        let pushers = pull.other_pushers.iter().chain(added).filter(|_| repository.withheld != Some(Withheld::Pushers));
+        let pushers = match repository.withheld {
+            Some(Withheld::Pushers) => Vec::new(),
+            _ => pull.other_pushers.iter().chain(added).copied().map(account).collect(),
+        };
         let written = pull.written.iter().filter(|(commit, _)| repository.commits[&facts.head].0.contains(commit));
-        Ok(Contributors {
-            authors: written.map(|(commit, by)| (commit.clone(), account(*by))).collect(),
-            pushers: pushers.copied().map(account).collect(),
-        })
+        Ok(Contributors { authors: written.map(|(commit, by)| (commit.clone(), account(*by))).collect(), pushers })
     }
 
     async fn directory(&self, commit: &CommitId, path: &str, _: &TreeEntry) -> Result<Directory, CallError> {
@@ -550,9 +548,9 @@ impl GitHost for Host {
         if let Some((number, by)) = meanwhile {
             self.get().merge(number, by, Method::Squash);
         }
-        let head = |repository: &Repository| {
-            let stale = repository.main.get(2).filter(|_| repository.withheld == Some(Withheld::LaterMerges));
-            stale.cloned().unwrap_or_else(|| repository.tip())
+        let head = |repository: &Repository| match repository.main.get(2) {
+            Some(stale) if repository.withheld == Some(Withheld::LaterMerges) => stale.clone(),
+            _ => repository.tip(),
         };
         Ok((branch == "main").then(|| head(&self.request())))
     }

@@ -478,9 +478,11 @@ impl Day {
             } else if let Some((person, step)) = Box::pin(self.advice()).await {
                 self.has_dismissed |= step.action == StepKind::Dismiss;
                 self.team.witness.has_dismissed_stop = self.has_dismissed;
-                self.unlocked.extend(
-                    step.pull_request.iter().filter(|_| step.to_string().contains("unlock")).map(|id| id.number),
-                );
+                if let Some(id) = &step.pull_request
+                    && step.to_string().contains("unlock")
+                {
+                    self.unlocked.insert(id.number);
+                }
                 // The status of a pull request can lag until its next event, and a comment is one.
                 if let Err(refusal) = Box::pin(self.team.takes(person, &step)).await
                     && (step.action != StepKind::Comment
@@ -524,7 +526,10 @@ impl Day {
             problems.retain(|problem| problem.state != "paused");
             self.random.shuffle(&mut problems);
             for Problem { state, run, mut steps, .. } in problems {
-                if let Some(run) = run.filter(|_| steps.len() == 1 && state.ends_with("failed")) {
+                if let Some(run) = run
+                    && steps.len() == 1
+                    && state.ends_with("failed")
+                {
                     steps.extend(self.team.steps_of(person, &run).await);
                 }
                 if let Some(step) = steps.into_iter().find(|step| step.action != StepKind::Show && step.by.is_none()) {

@@ -109,7 +109,10 @@ impl Witness {
     /// Somebody has rejected or canceled a run.
     pub(super) fn note_withdrawal(&mut self, run: &Run, repository: &Repository) {
         self.withdrawn_runs.insert(run.id.clone());
-        let Some(id) = run.pull_request_id().filter(|_| is_of_pull_request(run)) else { return };
+        let Some(id) = run.pull_request_id() else { return };
+        if !is_of_pull_request(run) {
+            return;
+        }
         let planned = run.on_merge.as_ref().map(|on_merge| &on_merge.commit);
         let head = planned.unwrap_or(&repository.pulls[&id.number].facts.head).clone();
         self.withdrawals.push(Withdrawal { number: id.number, head, workspace: Some(run.workspace.clone()) });
@@ -283,7 +286,9 @@ impl Team {
     fn has_second_person(&self, run: &Run, changed: &[String], added: &Resources, new: &Resources) -> bool {
         let (spec, repository) = (&run.pinned.as_ref().unwrap().spec, self.host.get());
         let mut approvers = Vec::from_iter(self.witness.approvals_of(run).map(|one| one.by));
-        if let Some(id) = run.pull_request_id().filter(|_| spec.trusts_reviews()) {
+        if let Some(id) = run.pull_request_id()
+            && spec.trusts_reviews()
+        {
             approvers.extend(self.witness.reviewer_of(run, &repository.pulls[&id.number], changed, added));
         }
 

@@ -41,7 +41,9 @@ fn is_true(line: &str, truths: &[Truth]) -> bool {
             _ if matches!(before, Some(&("not" | "was"))) => true,
             _ if let Some(least) = count(scope.first()) => truths.iter().filter(holds).count() >= least,
             (scope, _) if !scope.is_empty() => scope.iter().all(holds),
-            _ if let Some(least) = count(before).filter(|_| after.is_empty()) => {
+            _ if after.is_empty()
+                && let Some(least) = count(before) =>
+            {
                 truths.iter().filter(holds).count() >= least
             }
             (_, in_line) if !in_line.is_empty() => in_line.iter().all(holds),

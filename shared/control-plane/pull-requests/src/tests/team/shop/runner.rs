@@ -107,7 +107,7 @@ impl Team {
         }
         let planned = self.stores_plan(order, &document, estate.is_changed_by(&plan), state(estate.serial));
         self.world.objects.replace(&artifact_key(&run.id), &serde_json::to_vec(&PlanFile { read, ..plan }).unwrap());
-        let source = source.filter(|_| !self.withholds(Withheld::Readers));
+        let source = if self.withholds(Withheld::Readers) { None } else { source };
         Ok(Planned { reads: source.map(|one| one.workspace.clone()).into_iter().collect(), live_outputs, ..planned })
     }
 
@@ -118,7 +118,9 @@ impl Team {
     /// The task of an apply that is ordered, and what the state machine does at its end.
     pub(in crate::tests::team) async fn applies_in_shop(&mut self, run: &Run) -> Result<(), Error> {
         if !has_begun(&self.world.objects, run).await? {
-            if let Some(lock) = self.estate_of_run(run).lock.clone().filter(|_| !run.unlocks()) {
+            if let Some(lock) = self.estate_of_run(run).lock.clone()
+                && !run.unlocks()
+            {
                 self.gives_way(run, lock).await;
                 return self.concludes(run).await;
             }
@@ -189,7 +191,7 @@ impl Team {
         let shop = self.shop_mut();
         let estate = shop.estates.get_mut(&run.workspace).unwrap();
         let total = plan.changes.len();
-        let failure = estate.next_failure.take_if(|_| total > 0);
+        let failure = if total > 0 { estate.next_failure.take() } else { None };
         let done = if failure.is_some() { total / 2 } else { total };
         for change in estate.apply(&plan, done) {
             let in_main = main.get(&change.name).cloned();

@@ -37,10 +37,13 @@ impl Day {
     async fn act(&mut self) {
         let person = [ANA, BOB][self.random.usize(..2)];
         let open = self.team.host.get().pulls.values().filter(|pull| pull.facts.is_open).cloned().collect::<Vec<_>>();
-        let Some(pull) = self.random.choice(&open).filter(|_| open.len() > 1 || self.random.u8(..6) > 0) else {
-            let number = self.team.opens(if self.random.u8(..4) == 0 { RENOVATE } else { person }).await;
-            self.planned.insert(number);
-            return;
+        let pull = match self.random.choice(&open) {
+            Some(pull) if open.len() > 1 || self.random.u8(..6) > 0 => pull,
+            _ => {
+                let number = self.team.opens(if self.random.u8(..4) == 0 { RENOVATE } else { person }).await;
+                self.planned.insert(number);
+                return;
+            }
         };
         let (number, head) = (pull.facts.number, pull.facts.head.clone());
         let is_reviewed = pull.approval.as_ref().is_some_and(|(_, commit)| *commit == head);
@@ -64,7 +67,7 @@ impl Day {
                 // They heed the comment, if it is up to date.
                 let is_warned =
                     pull.shown.contains("because whoever merges cannot approve") || !self.planned.contains(&number);
-                let merger = writer(pull).filter(|_| is_warned).unwrap_or(person);
+                let merger = if is_warned { writer(pull).unwrap_or(person) } else { person };
                 self.team.merges(&[number], merger, method).await;
             }
         }
@@ -75,14 +78,16 @@ impl Day {
         let open = self.team.host.get().pulls.values().filter(|pull| pull.facts.is_open).cloned().collect::<Vec<_>>();
         let Some(pull) = self.random.choice(&open) else { return };
         let (number, person) = (pull.facts.number, [ANA, BOB][self.random.usize(..2)]);
-        match self.random.choice(EVENTS).filter(|_| self.random.bool()) {
+        if let Some(event) = self.random.choice(EVENTS)
+            && self.random.bool()
+        {
             // Nobody could approve what both have written.
-            Some(Event::Push) => {}
-            Some(event) => drop(Box::pin(self.team.plays(event, number, person)).await),
-            None => {
-                for person in [person, other(person)] {
-                    Box::pin(self.team.plays(Event::Approve, number, person)).await;
-                }
+            if !matches!(event, Event::Push) {
+                Box::pin(self.team.plays(event, number, person)).await;
+            }
+        } else {
+            for person in [person, other(person)] {
+                Box::pin(self.team.plays(Event::Approve, number, person)).await;
             }
         }
         self.team.leaves_draft(number).await;
