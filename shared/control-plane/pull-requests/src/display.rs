@@ -69,7 +69,63 @@ pub(crate) struct Row<'a> {
     is_aside: bool,
 }
 
-impl Row<'_> {
+impl<'a> Row<'a> {
+    /// Returns `None` if the workspace has no rules for pull requests.
+    fn new(
+        situation: &'a Situation,
+        id: &'a WorkspaceId,
+        spec: &'a WorkspaceSpec,
+        lister: Lister<'_>,
+        whole: Option<&Checklist>,
+    ) -> Option<Self> {
+        let rules = spec.pull_requests.as_ref()?;
+        let outcome = if situation.is_from_fork() { Outcome::Unaffected } else { situation.shown_outcome(id) };
+        let checklist = match (whole, outcome) {
+            // Without a report that counts, no plan is to come.
+            (Some(whole), Outcome::Expected) => whole.clone(),
+            _ => lister.checklist(),
+        };
+
+        Some(Self {
+            id,
+            name: &spec.name,
+            folder: situation.reported(id).map_or("", |one| one.folder.as_str()),
+            outcome,
+            checklist,
+            notes: lister.notes(),
+            rejected: if situation.stage() == Stage::Closed { None } else { situation.rejection(id) },
+            settled: match outcome {
+                Outcome::AppliedWith(_) | Outcome::Reverted(_) => situation.survey.settled_rejections.get(id),
+                _ => None,
+            },
+            has_direct_messages: direct_messages::are_enabled(spec),
+            unfinished: Vec::new(),
+            state: situation.status_state(id, outcome),
+            can_decide: rules.decide && lister.offers.decisions,
+            channel: spec.slack.as_ref().map(|slack| slack.channel.as_str()),
+            is_beside: spec.beside.is_some(),
+            always_status: rules.always_status == Some(true),
+            is_aside: false,
+        })
+    }
+
+    /// Shows the side run of the workspace instead, if there is one to show.
+    fn with_side_run(self, situation: &'a Situation, lister: Lister<'_>, pull_request: &PullRequestId) -> Self {
+        let id = self.id;
+        let Some((side, outcome)) = situation.shown_side(id).zip(situation.side_outcome(id)) else { return self };
+
+        let checklist = lister.of_side(side, pull_request);
+        let is_aside = !side.entry.is_reader && situation.side_run(id).is_some_and(Run::is_preview);
+        // Nothing in a workspace that the pull request does not change keeps it from being merged.
+        let state = if situation.stage() == Stage::Merged && !is_aside {
+            state_of_side(checklist.state)
+        } else {
+            State::Passed
+        };
+        let rejected = if checklist.state == ChangeState::Rejected { situation.current_side_run(id) } else { None };
+        Self { outcome, checklist, notes: lister.notes_of_side(side), rejected, settled: None, state, is_aside, ..self }
+    }
+
     /// Returns what the forge shows. While plangate only observes, not even a pending status may block a merge.
     fn status(&self) -> Summary {
         let line = || StatusLine {
@@ -217,57 +273,10 @@ impl<'a> PullRequestView<'a> {
         let whole = situation.checklist_of_whole(has_waited);
 
         let steps = situation.possible_comments();
-        let row = |(id, spec): (&'a WorkspaceId, &'a WorkspaceSpec)| {
-            let rules = spec.pull_requests.as_ref()?;
-            let outcome = if is_from_fork { Outcome::Unaffected } else { situation.shown_outcome(id) };
+        let rows = situation.workspaces.iter().filter_map(|(id, spec)| {
             let lister = Lister { situation, workspace: id, offers, next: steps.get(id) };
-            let checklist = match (&whole, outcome) {
-                // Without a report that counts, no plan is to come.
-                (Some(whole), Outcome::Expected) => whole.clone(),
-                _ => lister.checklist(),
-            };
-            let own = Row {
-                id,
-                name: &spec.name,
-                folder: situation.reported(id).map_or("", |one| one.folder.as_str()),
-                outcome,
-                checklist,
-                notes: lister.notes(),
-                rejected: if stage == Stage::Closed { None } else { situation.rejection(id) },
-                settled: match outcome {
-                    Outcome::AppliedWith(_) | Outcome::Reverted(_) => situation.survey.settled_rejections.get(id),
-                    _ => None,
-                },
-                has_direct_messages: direct_messages::are_enabled(spec),
-                unfinished: Vec::new(),
-                state: situation.status_state(id, outcome),
-                can_decide: rules.decide && offers.decisions,
-                channel: spec.slack.as_ref().map(|slack| slack.channel.as_str()),
-                is_beside: spec.beside.is_some(),
-                always_status: rules.always_status == Some(true),
-                is_aside: false,
-            };
-            let Some((side, outcome)) = situation.shown_side(id).zip(situation.side_outcome(id)) else {
-                return Some(own);
-            };
-            let checklist = lister.of_side(side, &record.id);
-            let is_aside = !side.entry.is_reader && situation.side_run(id).is_some_and(Run::is_preview);
-            // Nothing in a workspace that the pull request does not change keeps it from being merged.
-            let state =
-                if stage == Stage::Merged && !is_aside { state_of_side(checklist.state) } else { State::Passed };
-            let rejected = if checklist.state == ChangeState::Rejected { situation.current_side_run(id) } else { None };
-            Some(Row {
-                outcome,
-                checklist,
-                notes: lister.notes_of_side(side),
-                rejected,
-                settled: None,
-                state,
-                is_aside,
-                ..own
-            })
-        };
-        let rows = situation.workspaces.iter().filter_map(row);
+            Some(Row::new(situation, id, spec, lister, whole.as_ref())?.with_side_run(situation, lister, &record.id))
+        });
         let mut rows: Vec<_> = rows.map(|row| row.with_failed_applies(situation, &record.id)).collect();
         rows.sort_by_key(|row| row.name);
 

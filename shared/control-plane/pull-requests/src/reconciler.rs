@@ -793,18 +793,21 @@ impl<'a> Reconciler<'a> {
         account: &Account,
         mut named: Vec<WorkspaceId>,
     ) -> Result<CommandResponse, ReconcileError> {
-        let (sides, is_canceled, of_sides) = self.side_keeper().cancel(caller, &named).await?;
+        let sides = self.side_keeper().cancel(caller, &named).await?;
         let is_for_all = named.is_empty();
-        named.retain(|workspace| !sides.contains(workspace));
+        named.retain(|workspace| !sides.workspaces.contains(workspace));
         if named.is_empty() && !is_for_all {
-            return Ok(CommandResponse::Answer { done: is_canceled, text: of_sides });
+            return Ok(CommandResponse::Answer { done: sides.is_done, text: sides.answer });
         }
 
         let (done, text) = self.withdrawer().cancel(caller, account, &named).await?;
-        if sides.is_empty() {
+        if sides.workspaces.is_empty() {
             return Ok(CommandResponse::Answer { done, text });
         }
-        Ok(CommandResponse::Answer { done: is_canceled && (done || is_for_all), text: format!("{of_sides} {text}") })
+        Ok(CommandResponse::Answer {
+            done: sides.is_done && (done || is_for_all),
+            text: format!("{} {text}", sides.answer),
+        })
     }
 
     /// The commands that nobody has answered yet.
@@ -866,8 +869,8 @@ impl<'a> Reconciler<'a> {
             let situation = view.as_ref().unwrap_or(&self.situation);
             let found = Box::pin(self.surveyor.contents(situation, workspace)).await?;
             // The webhook of an earlier merge may be late or lost.
-            for (id, cause, merge) in &found.held_back {
-                note_merge(&self.context, workspace, id, *cause, Some(merge)).await?;
+            for held in &found.held_back {
+                note_merge(&self.context, workspace, &held.id, held.cause, Some(&held.merge)).await?;
             }
             contents.insert(workspace.clone(), found);
 

@@ -50,7 +50,8 @@ pub(crate) fn diffs(sections: &[DiffSection], layout: DiffLayout<'_>, mut room: 
         let text = fenced("diff", &diff_text(section)) + &old_values(section);
         // Among several workspaces, only the title says which have this diff.
         let is_bare = layout.is_open && layout.title.is_some();
-        (index, section, if is_bare { text } else { fold(&title(section), layout.is_open, &text) })
+        let initially = if layout.is_open { Fold::Open } else { Fold::Closed };
+        (index, section, if is_bare { text } else { fold(&title(section), initially, &text) })
     }));
     wholes.sort_by_key(|(.., whole)| whole.len());
 
@@ -85,16 +86,25 @@ fn old_values(section: &DiffSection) -> String {
     if tables.is_empty() {
         String::new()
     } else {
-        fold("Old values by workspace", false, &fenced("text", &tables.join("\n\n")))
+        fold("Old values by workspace", Fold::Closed, &fenced("text", &tables.join("\n\n")))
     }
 }
 
 fn outline(section: &DiffSection, title: &str, lines: usize) -> String {
     let outline = fenced("text", &section.overview.outline(lines).join("\n"));
-    fold(title, false, &format!("**This is a summary, because the change is too long.**\n\n{outline}"))
+    fold(title, Fold::Closed, &format!("**This is a summary, because the change is too long.**\n\n{outline}"))
 }
 
-pub(crate) fn fold(title: &str, is_open: bool, text: &str) -> String {
-    let open = if is_open { " open" } else { "" };
+#[derive(Clone, Copy)]
+pub(crate) enum Fold {
+    Open,
+    Closed,
+}
+
+pub(crate) fn fold(title: &str, initially: Fold, text: &str) -> String {
+    let open = match initially {
+        Fold::Open => " open",
+        Fold::Closed => "",
+    };
     format!("\n<details{open}><summary>{title}</summary>\n\n{text}\n</details>\n")
 }

@@ -7,7 +7,7 @@ use plangate_overview::{
 };
 use plangate_redacted_plan::RedactedPlanView;
 
-use crate::diffs::fold;
+use crate::diffs::{Fold, fold};
 use crate::markdown::{code, html_code, link, sentences, take_fitting};
 
 /// One finding with many sentences must not displace the others.
@@ -124,7 +124,7 @@ pub(crate) fn fold_comparisons<'f>(facts: impl IntoIterator<Item = &'f Fact>, ro
 
     let named = [first].into_iter().chain(rest.iter().find(|fact| fact.needs_attention()));
     let title = Vec::from_iter(named.map(|fact| fact.text.replace('`', ""))).join(". ");
-    (fold(&html_code(&truncate(&title, MAX_TITLE_CHARS)), false, &fitting_rows(&comparisons, room).0), others)
+    (fold(&html_code(&truncate(&title, MAX_TITLE_CHARS)), Fold::Closed, &fitting_rows(&comparisons, room).0), others)
 }
 
 /// Writes the resources, with their files as links.

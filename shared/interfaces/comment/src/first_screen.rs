@@ -3,7 +3,7 @@
 use plangate_base::display::count;
 use plangate_overview::{Fact, FactKind, VerdictLine, Weight, describe_omitted};
 
-use crate::diffs::fold;
+use crate::diffs::{Fold, fold};
 use crate::facts::{fitting_rows, headline_row, is_unfolded};
 use crate::markdown::{length, sentences, take_fitting};
 
@@ -102,5 +102,5 @@ pub(crate) fn alerts<'f>(
     let minor: u64 = facts.iter().filter(|fact| folds_minor && is_minor(fact)).map(|fact| fact.finding_count).sum();
     let noun = if open.iter().any(Fact::is_finding) { "more finding" } else { "finding" };
     let title = if minor > 0 { format!("{}, and details", count(minor, noun)) } else { "Details".to_owned() };
-    FirstScreen { rows, details: fold(&title, false, &details), is_whole: missing == 0 && has_all_details }
+    FirstScreen { rows, details: fold(&title, Fold::Closed, &details), is_whole: missing == 0 && has_all_details }
 }

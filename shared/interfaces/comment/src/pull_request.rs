@@ -18,7 +18,7 @@ use plangate_records::run::lifecycle::Status;
 use self::model::{Entry, TEXT};
 pub use self::model::{OtherReader, PullRequestComment, Rejection, Section, SectionContent};
 use crate::LIMIT;
-use crate::diffs::{DiffLayout, diffs, fold, is_short};
+use crate::diffs::{DiffLayout, Fold, diffs, fold, is_short};
 use crate::facts::{fact_row, fold_comparisons, is_unfolded, settings_line, summarize};
 use crate::first_screen::{self, FirstScreen};
 use crate::markdown::{code, length, link, sentences, take_fitting};
@@ -115,7 +115,7 @@ pub fn with_whole_plans(comment: &PullRequestComment<'_>) -> (String, Vec<RunId>
     let is_cut = is_pending && whole.len() < summaries.iter().flatten().count();
     let cut = if is_cut { "\nThis comment has no room for the whole plan.\n" } else { "" };
     let commands = Some(of_workspaces + &context).filter(|text| !text.is_empty());
-    let commands = commands.map(|text| fold("Commands", false, &text)).unwrap_or_default();
+    let commands = commands.map(|text| fold("Commands", Fold::Closed, &text)).unwrap_or_default();
 
     let middle = if is_open {
         [comparisons, diffs.text, coverage, details]

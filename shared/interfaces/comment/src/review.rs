@@ -6,7 +6,7 @@ use plangate_base::display::{capital, count};
 use plangate_overview::{PlanSummary, ReviewSummary};
 
 use crate::LIMIT;
-use crate::diffs::{DiffLayout, diffs, fold, is_short};
+use crate::diffs::{DiffLayout, Fold, diffs, fold, is_short};
 use crate::facts::{findings_cell, fitting_rows, fold_comparisons};
 use crate::first_screen::{self, FirstScreen};
 use crate::markdown::{cell, code, length, take_fitting};
@@ -27,8 +27,11 @@ pub fn of_review(review: &ReviewSummary<'_>) -> String {
     let mut text = heading(review) + &table(&review.plans);
 
     let (comparisons, context) = fold_comparisons(&review.group.facts, LIMIT / 16);
-    let context =
-        if context.is_empty() { String::new() } else { fold("Context", false, &fitting_rows(&context, LIMIT / 16).0) };
+    let context = if context.is_empty() {
+        String::new()
+    } else {
+        fold("Context", Fold::Closed, &fitting_rows(&context, LIMIT / 16).0)
+    };
     let fixed: usize = [&text, &summary, &comparisons, &context].into_iter().map(|part| length(part)).sum();
     let room = LIMIT.saturating_sub(MARGIN + MIN_DIFF_LENGTH + fixed);
     let FirstScreen { rows, details, is_whole: has_all_facts } =
@@ -88,6 +91,6 @@ fn table(plans: &[PlanSummary<'_>]) -> String {
     match plans.len() {
         0 | 1 => String::new(),
         2..=MAX_OPEN_ROWS => table,
-        many => fold(&format!("{many} plans"), false, &table) + "\n",
+        many => fold(&format!("{many} plans"), Fold::Closed, &table) + "\n",
     }
 }

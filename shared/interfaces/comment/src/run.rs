@@ -8,7 +8,7 @@ use plangate_records::run::lifecycle::Status;
 use plangate_redacted_plan::RedactedPlanView;
 
 use crate::LIMIT;
-use crate::diffs::fold;
+use crate::diffs::{Fold, fold};
 use crate::facts::{fitting_rows, is_unfolded, settings_line, summarize};
 use crate::first_screen::{self, FirstScreen};
 use crate::markdown::{code, fenced, length, link};
@@ -75,7 +75,7 @@ fn details(view: &RunView, context: &[&Fact]) -> String {
     let mut text = fitting_rows(context, LIMIT / 8).0;
     text += &format!("- Run: {}, {}, {}\n", code(run.id.as_str()), code(run.status.as_str()), run.kind);
     text.extend(view.projection_digest().map(|digest| format!("- Projection: {}\n", code(&digest.to_string()))));
-    fold("Context", false, &text)
+    fold("Context", Fold::Closed, &text)
 }
 
 /// The change in a block, which is folded if it is long.

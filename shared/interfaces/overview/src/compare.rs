@@ -20,6 +20,7 @@ use plangate_secrets::decode_user_data;
 
 use crate::model::{Content, Line, Mark, Row};
 
+use filler::Nesting;
 pub(super) use filler::{Filler, is_filler};
 use pairing::{Pair, content, says_something};
 pub(super) use pairing::{keeps_positions, name, pairs};
@@ -132,9 +133,11 @@ pub(super) fn attribute(path: &str, before: Side<'_>, after: Side<'_>, filler: F
             return;
         }
         (None | Some(Shown::Known(Value::Null)), Some(Shown::Known(value))) => {
-            return whole(path, &filler.shown(value, false), Mark::Add, lines);
+            return whole(path, &filler.shown(value, Nesting::Field), Mark::Add, lines);
         }
-        (Some(Shown::Known(value)), None) => return whole(path, &filler.shown(value, false), Mark::Remove, lines),
+        (Some(Shown::Known(value)), None) => {
+            return whole(path, &filler.shown(value, Nesting::Field), Mark::Remove, lines);
+        }
         (Some(Shown::Known(before)), Some(Shown::Known(after))) => return change(path, before, after, filler, lines),
         (None, None) => return,
         // The projection does not contain whether a sensitive value changes. So it always has a line, without a mark.
@@ -211,7 +214,7 @@ pub(super) fn change(path: &str, before: &Value<'_>, after: &Value<'_>, filler: 
         }
         (Value::Array(old), Value::Array(new)) => list(path, old, new, filler, lines),
         (Value::String(old), Value::String(new)) => text(path, old, new, lines),
-        (value, Value::Null) => whole(path, &filler.shown(value, false), Mark::Remove, lines),
+        (value, Value::Null) => whole(path, &filler.shown(value, Nesting::Field), Mark::Remove, lines),
         _ => lines.push(Line::new(Mark::Change, path, Content::Change(inline(before), inline(after)))),
     }
 }
@@ -229,19 +232,23 @@ fn list(path: &str, old: &[Value<'_>], new: &[Value<'_>], filler: Filler, lines:
     let count = lines.len();
     for (from, before) in old.iter().enumerate() {
         let Some((pair, after)) = pairs.get(&from).and_then(|pair| Some((pair, new.get(pair.to)?))) else {
-            lines.push(Line::new(Mark::Remove, &at(from), on_one_side(&filler.shown(before, true), Mark::Remove)));
+            lines.push(Line::new(
+                Mark::Remove,
+                &at(from),
+                on_one_side(&filler.shown(before, Nesting::Element), Mark::Remove),
+            ));
             continue;
         };
         if after.has_unseen() || (before != after && content(before) != content(after)) {
             element(&at(pair.to), before, after, pair.moved, filler, lines);
         } else if pair.moved {
-            let line = Line::value(Mark::Change, &at(pair.to), inline(&filler.shown(after, true)));
+            let line = Line::value(Mark::Change, &at(pair.to), inline(&filler.shown(after, Nesting::Element)));
             lines.push(Line { remark: Some(ONLY_MOVES.to_owned()), ..line });
         }
     }
     let paired: BTreeSet<usize> = pairs.values().map(|pair| pair.to).collect();
     for (to, after) in new.iter().enumerate().filter(|(to, _)| !paired.contains(to)) {
-        lines.push(Line::new(Mark::Add, &at(to), on_one_side(&filler.shown(after, true), Mark::Add)));
+        lines.push(Line::new(Mark::Add, &at(to), on_one_side(&filler.shown(after, Nesting::Element), Mark::Add)));
     }
     if lines.len() == count {
         // The difference between `""` and null is all that changes.
@@ -266,7 +273,8 @@ fn element(path: &str, before: &Value<'_>, after: &Value<'_>, moved: bool, fille
     } else {
         let unchanged: Box<[_]> = unchanged_fields(before, after).cloned().collect();
         if !unchanged.is_empty() {
-            let line = Line::value(Mark::None, path, inline(&filler.shown(&Value::Object(unchanged), true)));
+            let line =
+                Line::value(Mark::None, path, inline(&filler.shown(&Value::Object(unchanged), Nesting::Element)));
             lines.push(Line {
                 remark: Some(if moved { "unchanged, at another position" } else { "unchanged" }.to_owned()),
                 ..line

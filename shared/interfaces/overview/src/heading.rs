@@ -8,8 +8,15 @@ use plangate_redacted_plan::{Details, Shown};
 
 use crate::model::Effect;
 
-/// The effect, the marks before the resource, and the phrase after its address.
-pub(super) fn action(actions: &Actions) -> (Effect, &'static str, String) {
+pub(super) struct ActionWording {
+    pub(super) effect: Effect,
+    /// The marks before the resource.
+    pub(super) mark: &'static str,
+    /// The phrase after its address.
+    pub(super) phrase: String,
+}
+
+pub(super) fn action(actions: &Actions) -> ActionWording {
     let (effect, mark, phrase) = match actions {
         Actions::NoOp => (Effect::Relocate, "", "stays as it is"),
         Actions::Create => (Effect::Create, "+", "will be created"),
@@ -30,10 +37,10 @@ pub(super) fn action(actions: &Actions) -> (Effect, &'static str, String) {
         Actions::Open => (Effect::Read, ">>", "will be opened during the apply"),
         Actions::Unknown(names) => {
             let phrase = format!("has actions that plangate does not know: {}", inert(&names.join(", ")));
-            return (Effect::Unknown, "?", phrase);
+            return ActionWording { effect: Effect::Unknown, mark: "?", phrase };
         }
     };
-    (effect, mark, phrase.to_owned())
+    ActionWording { effect, mark, phrase: phrase.to_owned() }
 }
 
 /// Where a resource comes from, if it is moved or imported.

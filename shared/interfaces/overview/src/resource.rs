@@ -20,7 +20,7 @@ use plangate_redacted_plan::{Attribute, Origin, Proof, RedactedPlanView, Resourc
 use crate::compare::{Filler, UNKNOWN, borrow, is_below};
 use crate::filled_in::without_defaults;
 use crate::fold::Found;
-use crate::heading::{action, because, origin};
+use crate::heading::{ActionWording, action, because, origin};
 use crate::model::{Content, Effect, Folded, Line, Loss, Mark, Member};
 use crate::{compare, fold, hidden, losses, replacement};
 
@@ -137,7 +137,7 @@ fn read(
     comparison: impl Fn(&[Attribute<Value<'_>>], &mut Vec<Line>) -> usize,
 ) -> Resource {
     let details = &resource.details;
-    let (effect, mark, mut phrase) = action(&resource.actions);
+    let ActionWording { effect, mark, mut phrase } = action(&resource.actions);
     if let Some(key) = &details.deposed {
         // The address is that of the object in use, which stays.
         phrase = format!("(leftover {} of an interrupted replacement, not the object in use) {phrase}", inert(key));

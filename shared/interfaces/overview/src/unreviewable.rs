@@ -76,7 +76,7 @@ fn summary(values: &[UnreviewableValue]) -> Option<String> {
         (DefinitionKind::ContainerDefinition, "container definition", "container definitions"),
     ];
     let counts = nouns.into_iter().filter_map(|(kind, singular, plural)| {
-        let count = definitions.iter().filter(|(other, ..)| *other == kind).count();
+        let count = definitions.iter().filter(|definition| definition.kind == kind).count();
         (count > 0).then(|| format!("{count} {}", if count == 1 { singular } else { plural }))
     });
 
@@ -86,10 +86,18 @@ fn summary(values: &[UnreviewableValue]) -> Option<String> {
     Some(format!("{others}{last} cannot be reviewed"))
 }
 
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Definition<'a> {
+    kind: DefinitionKind,
+    address: &'a str,
+    block: &'a str,
+}
+
 /// Several unknown fields of one block count as one definition.
-fn definitions(values: &[UnreviewableValue]) -> BTreeSet<(DefinitionKind, &str, &str)> {
+fn definitions(values: &[UnreviewableValue]) -> BTreeSet<Definition<'_>> {
     let blocks = values.iter().map(|UnreviewableValue { kind, location, .. }| {
-        (*kind, location.address.as_str(), location.path.rsplit_once('.').map_or("", |(block, _)| block))
+        let block = location.path.rsplit_once('.').map_or("", |(block, _)| block);
+        Definition { kind: *kind, address: location.address.as_str(), block }
     });
     blocks.collect()
 }

@@ -18,6 +18,12 @@ pub struct VerdictBar {
 
 impl HtmlSafe for VerdictBar {}
 
+struct BarPart {
+    class: &'static str,
+    start: u64,
+    width: u64,
+}
+
 impl VerdictBar {
     pub const fn new(verdict: VerdictLine) -> Self {
         Self { verdict, is_small: false }
@@ -28,8 +34,8 @@ impl VerdictBar {
         Self { verdict, is_small: true }
     }
 
-    /// The class, the start and the width of each part. The security policy allows no inline style, so they are drawn as SVG.
-    fn parts(&self) -> Vec<(&'static str, u64, u64)> {
+    /// The security policy allows no inline style, so the parts are drawn as SVG.
+    fn parts(&self) -> Vec<BarPart> {
         let VerdictLine { resources, outputs, others, .. } = self.verdict;
         let Some(resources) = resources else { return Vec::new() };
         let worst = self.verdict.worst();
@@ -43,12 +49,12 @@ impl VerdictBar {
         let drawn = parts.into_iter().filter(|(.., is_drawn)| *is_drawn).map(|(class, count, _)| {
             let width = (count * MAX_RATIO).max(resources.total()).max(1);
             start += width;
-            (class, start - width, width)
+            BarPart { class, start: start - width, width }
         });
         drawn.collect()
     }
 
     fn width(&self) -> u64 {
-        self.parts().iter().map(|(.., width)| width).sum()
+        self.parts().iter().map(|part| part.width).sum()
     }
 }

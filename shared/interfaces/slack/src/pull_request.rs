@@ -56,6 +56,12 @@ pub struct PullRequestMessage {
     pub batches: Vec<RunBatch>,
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum PlanChanges {
+    Shown,
+    Omitted,
+}
+
 impl ListedRun<'_> {
     fn waits(&self) -> bool {
         self.subject.run.status == Status::AwaitingApproval && !self.is_held
@@ -71,19 +77,22 @@ impl ListedRun<'_> {
 impl PullRequestRuns<'_> {
     /// Builds the message with as many whole changes as Slack accepts.
     pub fn to_message(&self) -> PullRequestMessage {
-        self.build(true)
+        self.build(PlanChanges::Shown)
     }
 
     /// Builds the message without changes, and so without Approve, in case Slack refuses the other.
     pub fn to_short_message(&self) -> PullRequestMessage {
-        self.build(false)
+        self.build(PlanChanges::Omitted)
     }
 
-    fn build(&self, has_changes: bool) -> PullRequestMessage {
+    fn build(&self, changes: PlanChanges) -> PullRequestMessage {
         if let [only @ ListedRun { subject, surroundings, is_held: false }] = self.runs
             && !only.is_deferred()
         {
-            let subject = if has_changes { *subject } else { subject.without_change() };
+            let subject = match changes {
+                PlanChanges::Shown => *subject,
+                PlanChanges::Omitted => subject.without_change(),
+            };
             return PullRequestMessage { message: Message::of(&subject, surroundings), batches: Vec::new() };
         }
 
@@ -101,7 +110,7 @@ impl PullRequestRuns<'_> {
 
         let unsigned = waiting.iter().copied().filter(|summary| summary.run.approvers().is_none());
         let whole = match route {
-            _ if !has_changes => None,
+            _ if changes == PlanChanges::Omitted => None,
             // A part would only make people decide twice.
             ApprovalRoute::ReviewLink => layout.with_changes(&Vec::from_iter(unsigned)),
             ApprovalRoute::Console | ApprovalRoute::Cli => layout.with_most_changes(unsigned.collect()),

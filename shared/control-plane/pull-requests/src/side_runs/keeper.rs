@@ -46,6 +46,15 @@ pub(crate) struct SideKeeper<'a, 'b> {
     pub(crate) record: &'a mut PullRequestRecord,
 }
 
+/// The result of `/plangate cancel` for side applies.
+pub(crate) struct SideCancellation {
+    /// Those that had an open side apply.
+    pub(crate) workspaces: Vec<WorkspaceId>,
+    /// Whether it has taken effect in each.
+    pub(crate) is_done: bool,
+    pub(crate) answer: String,
+}
+
 impl SideKeeper<'_, '_> {
     /// Reads how the workspaces stand, and ends the runs that must not be applied any more.
     pub(crate) async fn update(&mut self, surveyor: &Surveyor<'_>) -> Result<(), Error> {
@@ -252,13 +261,8 @@ impl SideKeeper<'_, '_> {
         }
     }
 
-    /// `/plangate cancel` for the open side applies in the `named` workspaces, or in all. Returns those workspaces, whether it has
-    /// taken effect in each, and the answer.
-    pub(crate) async fn cancel(
-        &mut self,
-        caller: &Caller,
-        named: &[WorkspaceId],
-    ) -> Result<(Vec<WorkspaceId>, bool, String), Error> {
+    /// `/plangate cancel` for the open side applies in the `named` workspaces, or in all.
+    pub(crate) async fn cancel(&mut self, caller: &Caller, named: &[WorkspaceId]) -> Result<SideCancellation, Error> {
         let situation = &*self.situation;
         let meant = situation.workspaces.keys().filter(|id| named.is_empty() || named.contains(id));
         let runs =
@@ -281,7 +285,8 @@ impl SideKeeper<'_, '_> {
             texts.entry(text.to_owned()).or_default().push(self.situation.name(&run.workspace).to_owned());
             self.situation.refresh(run);
         }
-        Ok((runs.into_iter().map(|run| run.workspace).collect(), is_done, with_names(&texts)))
+        let workspaces = runs.into_iter().map(|run| run.workspace).collect();
+        Ok(SideCancellation { workspaces, is_done, answer: with_names(&texts) })
     }
 
     /// Copies the entries that were read to the record.

@@ -111,12 +111,12 @@ impl SideKeeper<'_, '_> {
             contents.people.insert(Some(uploader.clone()));
         }
 
-        for (id, cause, merge) in contents.held_back.iter().filter(|(id, ..)| *id != branch.id) {
-            note_merge(context, workspace, id, *cause, Some(merge)).await?;
+        for held in contents.held_back.iter().filter(|held| held.id != branch.id) {
+            note_merge(context, workspace, &held.id, held.cause, Some(&held.merge)).await?;
         }
         Box::pin(surveyor.record_branch_facts(&view, workspace)).await?;
         // A direct push has no pull request that a stop could name, so its gaps hold the run back too.
-        let gaps = contents.held_back.iter().flat_map(|(.., merge)| &merge.gaps).map(|gap| gap.name.clone());
+        let gaps = contents.held_back.iter().flat_map(|held| &held.merge.gaps).map(|gap| gap.name.clone());
         let lacking = contents.lacking_upstream.iter().map(|id| view.name(id).to_owned()).chain(gaps).next();
         Ok((contents, lacking))
     }

@@ -40,9 +40,16 @@ pub(crate) struct Contents {
     /// The apply of an earlier merge that somebody has rejected.
     pub(crate) rejected: Option<RepeatedRun>,
     /// The earlier merges that miss a requirement, or that an upstream workspace lacks.
-    pub(crate) held_back: Vec<(PullRequestId, Cause, StoppedMerge)>,
+    pub(crate) held_back: Vec<HeldBackMerge>,
     /// For the files of a later commit, the upstream workspaces that lack one of its merges.
     pub(crate) lacking_upstream: BTreeSet<WorkspaceId>,
+}
+
+#[derive(Debug)]
+pub(crate) struct HeldBackMerge {
+    pub(crate) id: PullRequestId,
+    pub(crate) cause: Cause,
+    pub(crate) merge: StoppedMerge,
 }
 
 /// Another pull request in the commit.
@@ -278,7 +285,7 @@ impl Surveyor<'_> {
             && !gaps.is_empty()
         {
             let merge = StoppedMerge { plan: plan.id, people, gaps, push: Some(push.commit.clone()) };
-            contents.held_back.push((self.id.clone(), Cause::MergeFailedEarlier, merge));
+            contents.held_back.push(HeldBackMerge { id: self.id.clone(), cause: Cause::MergeFailedEarlier, merge });
         }
         Ok(())
     }
@@ -328,7 +335,11 @@ impl Surveyor<'_> {
         if facts.target_branch == situation.facts.target_branch
             && self.arrival(situation, workspace, &facts, pushed_as.as_ref()).await? == Arrival::RequirementMissed
         {
-            contents.held_back.push((record.id.clone(), Cause::MergeMissesRequirement, merge.clone()));
+            contents.held_back.push(HeldBackMerge {
+                id: record.id.clone(),
+                cause: Cause::MergeMissesRequirement,
+                merge: merge.clone(),
+            });
         }
         let mut gaps = Vec::new();
         for upstream in situation.workspaces_before(workspace) {
@@ -341,7 +352,8 @@ impl Surveyor<'_> {
             }
         }
         if !gaps.is_empty() {
-            contents.held_back.push((record.id, Cause::MergeFailedEarlier, StoppedMerge { gaps, ..merge }));
+            let merge = StoppedMerge { gaps, ..merge };
+            contents.held_back.push(HeldBackMerge { id: record.id, cause: Cause::MergeFailedEarlier, merge });
         }
         Ok(())
     }

@@ -156,9 +156,10 @@ impl Writer<'_> {
         if refusals.get(&429).is_some_and(|reasons| reasons.iter().eq(&[ErrorCode::LimitReached])) {
             responses.insert(429, component("responses/LimitReached"));
         }
-        for (status, description, body) in &operation.responses {
-            let content = body.map(|body| self.content(body, Side::Output));
-            responses.insert(*status, present(json!({ "description": description, "content": content })));
+        for response in &operation.responses {
+            let content = response.body.map(|body| self.content(body, Side::Output));
+            responses
+                .insert(response.status, present(json!({ "description": response.description, "content": content })));
         }
         responses
     }

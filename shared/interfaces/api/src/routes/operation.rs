@@ -24,6 +24,12 @@ pub(crate) type Body = (&'static str, LazySchema);
 pub(crate) const HTML: Option<Body> = Some(("text/html", of::<String>));
 pub(crate) const TEXT: Option<Body> = Some(("text/plain", of::<String>));
 
+pub(crate) struct Response {
+    pub(crate) status: u16,
+    pub(crate) description: &'static str,
+    pub(crate) body: Option<Body>,
+}
+
 #[derive(Default)]
 pub(crate) struct Operation {
     pub(crate) tag: &'static str,
@@ -34,7 +40,7 @@ pub(crate) struct Operation {
     pub(crate) id_by_kind: Option<&'static str>,
     pub(crate) parameters: Vec<Parameter>,
     pub(crate) request: Option<Body>,
-    pub(crate) responses: Vec<(u16, &'static str, Option<Body>)>,
+    pub(crate) responses: Vec<Response>,
     pub(crate) refusals: Vec<ErrorCode>,
 }
 
@@ -83,7 +89,7 @@ impl Operation {
     }
 
     pub(crate) fn responds(mut self, status: u16, body: Option<Body>, description: &'static str) -> Self {
-        self.responses.push((status, description, body));
+        self.responses.push(Response { status, description, body });
         self
     }
 

@@ -7,7 +7,7 @@ use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::run::lifecycle::Status;
 
 use super::model::{Section, SectionContent, TEXT};
-use crate::diffs::fold;
+use crate::diffs::{Fold, fold};
 use crate::markdown::{code, fenced, html_code, link, sentences, take_fitting};
 
 const MAX_NAMED_WORKSPACES: usize = 3;
@@ -106,7 +106,7 @@ fn result(section: &Section<'_>) -> Option<String> {
 fn long_errors(sections: &[Section<'_>], room: usize) -> String {
     let folds = sections.iter().filter_map(|section| match section.content {
         SectionContent::Failed(why) if why.trim().lines().nth(1).is_some() => {
-            Some(fold(&html_code(&format!("Error in {}", inert(section.name))), false, &quoted(why)) + "\n")
+            Some(fold(&html_code(&format!("Error in {}", inert(section.name))), Fold::Closed, &quoted(why)) + "\n")
         }
         _ => None,
     });

@@ -161,7 +161,7 @@ impl Traits {
     }
 
     /// How alike two objects are. `None` if they have different names, or without names less than half in common.
-    fn likeness(&self, other: &Self) -> Option<(bool, usize, usize)> {
+    fn likeness(&self, other: &Self) -> Option<Likeness> {
         let percent = |one: &BTreeSet<usize>, other: &BTreeSet<usize>| {
             100 * one.intersection(other).count() / one.len().max(other.len()).max(1)
         };
@@ -170,8 +170,16 @@ impl Traits {
             return None;
         }
         let (fields, leaves) = (percent(&self.fields, &other.fields), percent(&self.leaves, &other.leaves));
-        (is_named || fields.max(leaves) >= 50).then_some((is_named, fields, leaves))
+        (is_named || fields.max(leaves) >= 50).then_some(Likeness { is_named, fields, leaves })
     }
+}
+
+/// The order of the fields is their priority when pairs are chosen. `fields` and `leaves` are the percentages in common.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Likeness {
+    is_named: bool,
+    fields: usize,
+    leaves: usize,
 }
 
 /// A value as a text in which a field with `""` equals one with null.
