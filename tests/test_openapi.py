@@ -44,6 +44,11 @@ def test_it_is_valid_and_each_of_its_schemas_leads_somewhere():
     assert used == set(API["components"]["schemas"])
 
 
+def test_no_schema_is_named_by_a_number():
+    """Two types with one name would give `Step2`."""
+    assert [name for name in API["components"]["schemas"] if re.search(r"(?<![V\d])\d", name)] == []
+
+
 def test_every_refusal_belongs_to_a_route():
     described = json.dumps([API["paths"], API["components"]["responses"]])
     assert [reason for reason in schemas()["common.v1.json"]["$defs"]["refusal_reason"]["enum"] if f"`{reason}`: " not in described] == []

@@ -1,16 +1,21 @@
 """Copies the schemas that the API refers to into its description, because generators of clients read only one file."""
 
+import re
 from typing import Any
 
 # The keyword with the address of a copy's original.
 SOURCE = "x-source"
 
 
-def name_of(address: str) -> str:
-    """`schemas/run.v1.json#/$defs/plan` is `RunV1Plan`."""
+def name_of(address: str, schema: dict[str, Any]) -> str:
+    """`schemas/run.v1.json#/$defs/plan` is `RunV1Plan`. A variant is named after its tag, or else its first required field."""
     file, _, pointer = address.removeprefix("schemas/").partition("#")
-    words = (file.removesuffix(".json") + pointer.replace("/$defs/", "_")).replace("-", "_").replace(".", "_").replace("/", "_").split("_")
-    return "".join(word[:1].upper() + word[1:] for word in words)
+    whole, is_variant, _ = pointer.partition("/oneOf/")
+    steps = [step for step in whole.split("/") if step not in ("$defs", "properties", "items")]
+    if is_variant:
+        tags = [field["const"] for field in schema["properties"].values() if isinstance(field.get("const"), str)]
+        steps.append((tags or schema["required"])[0])
+    return "".join(word[:1].upper() + word[1:] for word in re.split("[-_. ]", " ".join([file.removesuffix(".json"), *steps])))
 
 
 def for_generators(schema: dict[str, Any]) -> dict[str, Any]:
@@ -28,12 +33,12 @@ def with_copies(api: dict[str, Any], schemas: dict[str, Any]) -> dict[str, Any]:
     copies: dict[str, Any] = {}
 
     def copy(address: str) -> str:
-        name = name_of(address)
+        file, _, pointer = address.removeprefix("schemas/").partition("#")
+        schema = schemas[file]
+        for step in pointer.split("/")[1:]:
+            schema = schema[int(step) if isinstance(schema, list) else step]
+        name = name_of(address, schema)
         if name not in copies:
-            file, _, pointer = address.removeprefix("schemas/").partition("#")
-            schema = schemas[file]
-            for step in pointer.split("/")[1:]:
-                schema = schema[int(step) if isinstance(schema, list) else step]
             schema = {key: value for key, value in schema.items() if key not in ("$schema", "$id", "$defs")}
             if "oneOf" in schema and "properties" not in schema:
                 # openapi-python-client drops a variant without a name if it contains another object.

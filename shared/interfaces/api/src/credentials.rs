@@ -43,7 +43,7 @@ impl fmt::Display for RefusedCredential {
 
 /// A rate limit of GitHub or GitLab that delays pull requests.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
-#[schemars(rename = "api.RateLimited")]
+#[schemars(rename = "api.GitHostRateLimit")]
 pub struct RateLimited {
     /// The repository.
     pub service: String,

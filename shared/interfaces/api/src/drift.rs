@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 /// The drift checks of a workspace, and the latest result.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[schemars(rename = "api.Drift")]
+#[schemars(rename = "api.DriftChecks")]
 pub struct DriftView {
     /// The number of hours between drift checks. Absent if checks are no longer scheduled.
     #[serde(skip_serializing_if = "Option::is_none", default)]

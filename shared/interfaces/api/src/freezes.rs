@@ -22,7 +22,7 @@ pub struct FreezeRequest {
 
 /// The status of the whole installation.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[schemars(rename = "api.GateAnswer")]
+#[schemars(rename = "api.InstallationAnswer")]
 pub struct GateAnswer {
     /// The active freeze, if there is one.
     #[serde(skip_serializing_if = "Option::is_none", default)]

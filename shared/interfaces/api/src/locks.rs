@@ -74,7 +74,7 @@ pub struct LockView {
 
 /// A known fact with its source.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[schemars(rename = "api.Evidence")]
+#[schemars(rename = "api.SourcedFact")]
 pub struct Evidence {
     /// A description of the fact.
     pub what: String,
@@ -84,7 +84,7 @@ pub struct Evidence {
 
 /// A suggested command or query.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[schemars(rename = "api.Step")]
+#[schemars(rename = "api.SuggestedCommand")]
 pub struct SuggestedCommand {
     /// What the command is for.
     pub what: String,

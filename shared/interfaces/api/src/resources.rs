@@ -41,7 +41,7 @@ pub struct ResourceAnswer {
 
 /// A list of which only a part has names.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[schemars(rename = "api.SomeNames")]
+#[schemars(rename = "api.PartlyNamedList")]
 pub struct SomeNames {
     /// The names.
     pub names: Vec<String>,

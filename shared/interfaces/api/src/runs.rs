@@ -185,7 +185,7 @@ pub struct RunView {
 
 /// Another workspace that manages or uses objects of a plan.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
-#[schemars(rename = "api.OtherOwner")] // published under this name
+#[schemars(rename = "api.OtherWorkspace")]
 pub struct OtherWorkspace {
     /// The workspace.
     pub workspace: WorkspaceId,
@@ -352,7 +352,7 @@ pub struct RunsAnswer {
 
 /// A redacted plan: its exact bytes, or a download URL if it is large.
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
-#[schemars(rename = "api.ProjectionAnswer")]
+#[schemars(rename = "api.RedactedPlanAnswer")]
 #[schemars(extend("oneOf" = [{ "required": ["projection"] }, { "required": ["url"] }]))]
 pub struct RedactedPlanAnswer {
     /// The digest of the exact bytes. An approval or rejection must include it.

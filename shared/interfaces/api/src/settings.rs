@@ -199,7 +199,7 @@ pub struct ChangedDocumentView {
 
 /// A configuration change that requires a second administrator.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[schemars(rename = "api.Change")]
+#[schemars(rename = "api.ConfigurationChange")]
 pub struct ChangeView {
     /// The id.
     pub id: ChangeId,
@@ -290,5 +290,5 @@ fn open<T: JsonSchema>(generator: &mut schemars::SchemaGenerator, texts: &[&str]
 }
 
 schema_type!(struct OpenDocument = "api.FolderDocument", |generator| open::<FolderDocument>(generator, &["kind"]));
-schema_type!(struct OpenEffect = "api.Effect", |generator| open::<Effect>(generator, &[]));
+schema_type!(struct OpenEffect = "api.ConfigurationEffect", |generator| open::<Effect>(generator, &[]));
 schema_type!(struct OpenSource = "OpenSource", |generator| open::<Source>(generator, &["name"]));

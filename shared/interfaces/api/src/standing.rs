@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 /// How a workspace relates to the newest files of its branch. If it is both behind and ahead, it is `ahead`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(tag = "state", rename_all = "kebab-case")]
-#[schemars(rename = "api.Standing")]
+#[schemars(rename = "api.BranchStanding")]
 pub enum Standing {
     /// The newest files are applied, or their plan had no changes.
     UpToDate,

@@ -15,7 +15,7 @@ use crate::SuggestedCommand;
 
 /// What plangate has recorded about a workspace's state.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[schemars(rename = "api.Known")]
+#[schemars(rename = "api.RecordedState")]
 pub struct KnownView {
     /// The state as plangate last saw it. Absent until a plan has read it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -39,7 +39,7 @@ pub struct KnownView {
 
 /// A state from which no plan may start.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[schemars(rename = "api.Refused")]
+#[schemars(rename = "api.RefusedState")]
 pub struct RefusedView {
     /// The state, and the last run that read it.
     pub found: ObservedState,
@@ -49,7 +49,7 @@ pub struct RefusedView {
 
 /// A state that an apply could not save.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[schemars(rename = "api.Unsaved")]
+#[schemars(rename = "api.UnsavedState")]
 pub struct UnsavedView {
     /// The run of that apply.
     pub run: RunId,
@@ -61,7 +61,7 @@ pub struct UnsavedView {
 
 /// The current configuration of a workspace.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[schemars(rename = "api.Current")]
+#[schemars(rename = "api.CurrentConfiguration")]
 pub struct CurrentView {
     /// The run that made this configuration current.
     pub run: RunId,
@@ -80,7 +80,7 @@ pub struct CurrentView {
 
 /// A change to the state that was made outside plangate, and how to find out who made it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[schemars(rename = "api.Outside")]
+#[schemars(rename = "api.OutsideStateChange")]
 pub struct OutsideView {
     /// The state that plangate had recorded, and when it was last seen.
     pub before: ObservedState,

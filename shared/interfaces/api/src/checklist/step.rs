@@ -13,7 +13,7 @@ const MAX_NAMED_WORKSPACES: usize = 3;
 
 /// Something that a change needs.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[schemars(rename = "api.Step")]
+#[schemars(rename = "api.ChecklistStep")]
 pub struct Step {
     /// What is needed.
     pub code: StepCode,
