@@ -292,7 +292,10 @@ fn credentials(invocation: &Invocation, http: &SharedHttpClient) -> SharedCreden
 }
 
 fn redirected_region<E>(error: &SdkError<E>) -> Option<Region> {
-    let response = error.raw_response().filter(|_| matches!(status(error), Some(301 | 307 | 400)))?;
+    if !matches!(status(error), Some(301 | 307 | 400)) {
+        return None;
+    }
+    let response = error.raw_response()?;
     Some(Region::new(response.headers().get("x-amz-bucket-region")?.to_owned()))
 }
 

@@ -198,8 +198,10 @@ impl Credentials {
     /// Renews what is due. After a failure, the engine goes on with what it has, and a later call tries again.
     pub(crate) fn renew(&self, cloud: &dyn Cloud, order: &WorkOrder, folder: &Folder, log: &mut Log) {
         let (now, mut renewed) = (Instant::now(), Vec::new());
-        for lease in self.leases.iter().filter(|lease| lease.due.get() <= now).take_while(|_| now.elapsed() < RENEWING)
-        {
+        for lease in self.leases.iter().filter(|lease| lease.due.get() <= now) {
+            if now.elapsed() >= RENEWING {
+                break;
+            }
             let issued = match &lease.grant {
                 Grant::Session(role) => assume(cloud, order, role).map(Issued::of_session),
                 Grant::Token(audience) => cloud.identity_token(audience).map(Issued::of_token),

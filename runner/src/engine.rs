@@ -150,11 +150,12 @@ impl Ended {
     /// How it ended, for the detail of a failure.
     pub(crate) fn describe(&self) -> String {
         let place = self.errors.first().map_or(String::new(), |place| format!(": error in {}", place.text));
-        let was_killed = self.code == KILLED && self.stopped.is_none();
-        let remedy = if was_killed {
+        let remedy = if self.stopped.is_some() {
+            None
+        } else if self.code == KILLED {
             Some(missing::OUT_OF_MEMORY)
         } else {
-            self.missing.remedy.filter(|_| self.stopped.is_none())
+            self.missing.remedy
         };
         format!("exit code {}{place}{}", self.code, remedy.map_or(String::new(), |remedy| format!("; {remedy}")))
     }
@@ -293,7 +294,7 @@ impl Engine {
             kept: heard.kept,
             lock_error: heard.renderer.saw_lock_error(),
             lock_inconsistent: heard.renderer.lock_inconsistent,
-            refusal: heard.renderer.refusal.filter(|_| code == 1 && !heard.renderer.has_begun),
+            refusal: if code == 1 && !heard.renderer.has_begun { heard.renderer.refusal } else { None },
             remote_state_denied: heard.renderer.saw_remote_state_denied(),
             missing: heard.renderer.missing.clone(),
             unrefreshed: heard.renderer.refreshes.blocks(),

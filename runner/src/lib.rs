@@ -88,7 +88,7 @@ fn task() -> Result<ExitCode> {
     let (began, start) = (Instant::now(), now()?);
     let clock = || start.plus_seconds(u32::try_from(began.elapsed().as_secs()).unwrap_or(u32::MAX));
     // Only root can become another user.
-    let user = config.engine_user.filter(|_| rustix::process::geteuid().is_root());
+    let user = if rustix::process::geteuid().is_root() { config.engine_user } else { None };
     let receipt = run(Task {
         config: &config,
         cloud: &cloud,

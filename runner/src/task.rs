@@ -156,7 +156,7 @@ pub fn run(task: Task<'_>) -> Result<Option<Receipt>> {
         planned: result.planned,
         applied: result.applied,
         state: evidence.state,
-        lock_file: evidence.lock_file.filter(|_| failure.is_some()),
+        lock_file: if failure.is_some() { evidence.lock_file } else { None },
         failure: failure.map(|failure| PhaseFailure { progress: evidence.progress, ..failure }),
     };
     write(task.cloud, task.config, invocation, &receipt, key.as_deref(), &mut log)?;

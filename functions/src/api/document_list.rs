@@ -57,7 +57,7 @@ pub(crate) async fn list(
     let fits = within(&page.documents, PAGE.documents);
     let has_next = page.has_next || fits < page.documents.len();
     page.documents.truncate(fits);
-    let cursor = page.documents.last().filter(|_| has_next).map(|document| document.id.clone());
+    let cursor = if has_next { page.documents.last().map(|document| document.id.clone()) } else { None };
     Ok(HttpAnswer::of(200, &DocumentsAnswer { documents: page.documents, cursor, revision: Some(page.revision) })?)
 }
 

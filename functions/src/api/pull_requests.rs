@@ -24,7 +24,7 @@ pub(crate) async fn report(
     put_report(&context.step(), caller, &report).await?;
     let host = report.repository().map_or("", |repository| repository.host());
     let mut published = context.forges.split(',').any(|forge| host_of(forge).eq_ignore_ascii_case(host));
-    if let Some(repository) = report.repository().filter(|_| published) {
+    if published && let Some(repository) = report.repository() {
         // Otherwise the job writes the comment itself.
         published = find_refused(context.store, Service::Repository(repository)).await?.is_none();
     }
@@ -40,7 +40,7 @@ pub(crate) async fn report(
 
     let on_merge = planned_on_merge(&context.step(), caller, &report).await?;
     let has_run = report.workspaces.iter().any(|one| matches!(one.result, ReportedResult::Planned { .. }));
-    let id = report.pull_request.as_ref().filter(|_| published && has_run);
+    let id = if published && has_run { report.pull_request.as_ref() } else { None };
     let console = context.console_urls().zip(id).map(|(urls, id)| urls.pull_request(id));
     Ok(HttpAnswer::of(200, &PullRequestAnswer { console, published, origin, applied, undecided, proposed, on_merge })?)
 }

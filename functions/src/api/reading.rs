@@ -212,8 +212,11 @@ pub(crate) async fn log(
         Phase::Apply => run.status.is_terminal(),
     };
     let complete = still && over;
-    let cursor = page.next.filter(|_| !complete).map(|token| format!("live:{token}"));
-    let cursor = cursor.or_else(|| (!complete).then(|| "line:0".to_owned()));
+    let cursor = match page.next {
+        _ if complete => None,
+        Some(token) => Some(format!("live:{token}")),
+        None => Some("line:0".to_owned()),
+    };
     let lines = page.lines.iter().map(|line| redact_generated_ids(line)).collect();
     Ok(HttpAnswer::of(200, &LogAnswer { lines, cursor, complete })?)
 }
@@ -242,7 +245,10 @@ fn archived_page(text: &str, from: Place) -> LogAnswer {
     let mut lines = Vec::new();
     let mut bytes = 0;
     let mut rest = text.lines().skip(from.line).peekable();
-    while let Some(line) = rest.next_if(|_| lines.len() < LOG_LINES && bytes < LOG_BYTES) {
+    while lines.len() < LOG_LINES
+        && bytes < LOG_BYTES
+        && let Some(line) = rest.next()
+    {
         bytes += line.len();
         lines.push(redact_generated_ids(line));
     }
@@ -274,7 +280,7 @@ pub(crate) async fn audit(
     let fits = within(&texts, EVENTS);
     let more = fits < stored.len() || stored.len() == EVENTS;
     stored.truncate(fits);
-    let cursor = stored.last().filter(|_| more).map(|event| (event.seq + 1).to_string());
+    let cursor = if more { stored.last().map(|event| (event.seq + 1).to_string()) } else { None };
     let mut events = Vec::with_capacity(stored.len());
     for each in stored {
         let event = RawValue::from_string(each.bytes)

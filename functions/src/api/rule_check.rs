@@ -30,7 +30,8 @@ pub(super) fn check(kind: DocumentKind, spec: &Value, stored: Option<&Value>) ->
     let warnings = match explain(spec) {
         None => Vec::new(),
         Some(Ok(explanation)) => {
-            let stored = stored.filter(|_| !explanation.defects.is_empty()).and_then(explain).and_then(Result::ok);
+            let stored =
+                if explanation.defects.is_empty() { None } else { stored.and_then(explain).and_then(Result::ok) };
             faults(&explanation, &stored.unwrap_or_default().defects)?
         }
         Some(Err(_)) => {

@@ -287,10 +287,10 @@ async fn lists(
     let statuses = if filter.statuses.is_empty() { Status::ALL } else { filter.statuses.as_slice() };
     let are_open = !statuses.iter().any(|status| status.is_terminal());
     let workspaces = match &filter.workspace {
+        _ if are_open => None,
         Some(workspace) => Some(BTreeSet::from([workspace.clone()])),
         None => caller.workspaces(Action::Read),
     };
-    let workspaces = workspaces.filter(|_| !are_open);
     if let Some(few) = workspaces.as_ref().filter(|workspaces| workspaces.len() <= FEW_WORKSPACES) {
         return Ok(RunLists::of_workspaces(few, before, wanted));
     }

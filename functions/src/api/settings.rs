@@ -168,9 +168,12 @@ pub(crate) async fn delete(
 ) -> Result<HttpAnswer, Error> {
     let request = deletion(event)?;
     // Afterwards, its runs have ended. A caller who may not delete it gets only the refusal.
-    let effects = match id.parse::<WorkspaceId>().ok().filter(|_| kind == DocumentKind::Workspace) {
-        Some(workspace) => deletion_effects::of_workspace(&context.step(), caller, &workspace).await?,
-        None => None,
+    let effects = if kind == DocumentKind::Workspace
+        && let Ok(workspace) = id.parse::<WorkspaceId>()
+    {
+        deletion_effects::of_workspace(&context.step(), caller, &workspace).await?
+    } else {
+        None
     };
     let outcome = change_document::delete(&context.step(), &context.rules, caller, kind, id, &request).await?;
     let document =

@@ -25,7 +25,9 @@ pub(crate) async fn add_to(
     if view.run.status.is_terminal() || view.run.status == Status::Applying {
         return Ok(());
     }
-    if let Some(source) = view.run.pull_request().filter(|_| view.run.status >= Status::AwaitingApproval) {
+    if view.run.status >= Status::AwaitingApproval
+        && let Some(source) = view.run.pull_request()
+    {
         view.refused_credential = find_refused(context.store, Service::Repository(&source.id.repository)).await?;
     }
     let mut keys = prefetch::lock_keys(&view.run.workspace);

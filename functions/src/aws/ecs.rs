@@ -243,7 +243,7 @@ impl Task {
     fn stop_reason(&self) -> Option<String> {
         let runner = self.containers.iter().flatten().find(|container| container.name.as_deref() == Some(RUNNER));
         let of_runner = runner.and_then(|runner| runner.reason.as_ref());
-        let of_task = self.stopped_reason.as_ref().filter(|_| self.failed_to_start());
+        let of_task = if self.failed_to_start() { self.stopped_reason.as_ref() } else { None };
         of_runner.into_iter().chain(of_task).find(|reason| !reason.is_empty()).cloned()
     }
 

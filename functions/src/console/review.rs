@@ -73,7 +73,7 @@ pub(super) async fn route(
     let browser = known_browser.map_or_else(Secret::random, Ok)?;
     let is_enabled =
         api.decisions.slack_review_links && (kind == LinkKind::Review || api.decisions.slack_failure_links);
-    let link = Secret::parse(request.query_fields().get("link")).filter(|_| is_enabled);
+    let link = if is_enabled { Secret::parse(request.query_fields().get("link")) } else { None };
     let Some(link) = link else { return LinkNotice::Invalid.answer(kind, &browser) };
 
     let session = browser.combined_with(&link);
@@ -125,12 +125,12 @@ async fn visit(
     };
     let asked = visit.query.get("run");
     let covered = asked.parse().ok().filter(|asked: &RunId| runs.contains(asked));
-    let shown = covered.as_ref().or(runs.first().filter(|_| asked.is_empty()));
+    let shown = if covered.is_none() && asked.is_empty() { runs.first() } else { covered.as_ref() };
 
     let answer = match (request.method(), path, runs.as_slice()) {
-        (method, path, _) if kind == LinkKind::Failure => match shown.filter(|_| method == "GET" && path.is_empty()) {
-            Some(run) => Box::pin(failure_link::page(&visit, run, runs)).await,
-            None => Err(not_permitted().into()),
+        (method, path, _) if kind == LinkKind::Failure => match shown {
+            Some(run) if method == "GET" && path.is_empty() => Box::pin(failure_link::page(&visit, run, runs)).await,
+            _ => Err(not_permitted().into()),
         },
         ("GET", [], _) if covered.is_some() => run::page(&visit, asked).await,
         ("GET", [], [only]) if asked.is_empty() => run::page(&visit, only.as_str()).await,

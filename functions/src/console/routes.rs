@@ -115,7 +115,9 @@ async fn refuse(console: &Console<'_>, request: &HttpRequest, caller: Option<&Ca
     let Refusal { reason, message, .. } = refusal(error, request.request_id());
     tracing::info!(%reason, "refused");
     emit(&Measurement::refusal(reason.code()));
-    if let Some(caller) = caller.filter(|_| reason == ErrorCode::NotPermitted) {
+    if reason == ErrorCode::NotPermitted
+        && let Some(caller) = caller
+    {
         console.record_refusal(caller.identity(), request).await;
     }
     let (heading, text) = match reason {

@@ -28,9 +28,11 @@ impl<C> Notifier<'_, C> {
         let Some(message) = Message::failed_apply(&subject, self.has_failure_links) else { return Ok(()) };
         let message = self.link_to(run, message);
         self.post_once(Topic::FailedApply(&run.id), &slack.channel, &message, None).await?;
-        match run.pull_request_id().filter(|_| self.has_failure_links) {
-            Some(id) => events::wake_for_card(self.store, &id, self.now).await,
-            None => Ok(()),
+        if self.has_failure_links
+            && let Some(id) = run.pull_request_id()
+        {
+            events::wake_for_card(self.store, &id, self.now).await?;
         }
+        Ok(())
     }
 }

@@ -57,7 +57,7 @@ impl<C> Notifier<'_, C> {
 
     pub(super) fn link_to(&self, run: &Run, message: Message) -> Message {
         // Not everybody who can press See why can sign in.
-        let console = self.console.filter(|_| !(self.has_failure_links && run.status == Status::Failed));
+        let console = if self.has_failure_links && run.status == Status::Failed { None } else { self.console };
         message.with_console_link(console.map(|urls| urls.run(&run.id)).as_deref())
     }
 

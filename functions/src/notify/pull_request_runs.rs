@@ -52,7 +52,11 @@ pub(super) async fn load(store: &dyn Store, channel: &str, ids: BTreeSet<RunId>)
         let mut runs = Vec::new();
         for id in ids {
             let has_own_message = notices::find(&rows, Topic::Run(id)).await?.is_some();
-            runs.extend(RunRow::find(&rows, id).await?.map(|row| row.run).filter(|_| !has_own_message));
+            if let Some(row) = RunRow::find(&rows, id).await?
+                && !has_own_message
+            {
+                runs.push(row.run);
+            }
         }
         runs.retain(|run| !counts(run) || seen.insert(run.workspace.clone()) || !run.status.is_terminal());
 

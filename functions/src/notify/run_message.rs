@@ -69,13 +69,16 @@ impl<C> Notifier<'_, C> {
 
     /// Reads what a message in `channel` says besides the run itself.
     pub(crate) async fn surroundings(&self, run: &Run, channel: &str) -> Result<Surroundings, Error> {
-        let page = match self.pages.as_ref().filter(|_| self.route != ApprovalRoute::ReviewLink) {
-            Some(links) => links.of(run, self.now).await.unwrap_or_else(|error| {
+        let page = if self.route != ApprovalRoute::ReviewLink
+            && let Some(links) = &self.pages
+        {
+            links.of(run, self.now).await.unwrap_or_else(|error| {
                 // The message is useful without the link.
                 tracing::warn!(run = %run.id, %error, "the message has no link to the page");
                 None
-            }),
-            None => None,
+            })
+        } else {
+            None
         };
         // The end of a freeze would not update the message. A press during one is answered with its reason.
         let waiting = Waiting { frozen: false, ..waiting(self.store, run, self.now).await? };
@@ -83,7 +86,9 @@ impl<C> Notifier<'_, C> {
         let mut upstream = Vec::new();
         for comparison in upstream_comparisons::find(self.store, run).await? {
             let slack = find_workspace(self.store, &comparison.workspace).await?.and_then(|spec| spec.slack);
-            upstream.extend(slack.filter(|slack| slack.channel == channel).map(|_| comparison));
+            if slack.is_some_and(|slack| slack.channel == channel) {
+                upstream.push(comparison);
+            }
         }
         let judgement = judgements::find(self.objects, run).await;
         let console = self.console.map(|urls| urls.run(&run.id));

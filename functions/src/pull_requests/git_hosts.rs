@@ -74,8 +74,10 @@ impl ConfiguredGitHosts {
 
     /// A client without a token of earlier calls.
     pub(super) fn new_github(&self, repository: &RepositoryName) -> Result<GitHub, CallError> {
-        let app = self.github.as_ref().filter(|_| self.is_on_github(repository));
-        GitHub::new(app.ok_or_else(|| CallError::never("not_connected"))?, repository).map_err(unusable)
+        match &self.github {
+            Some(app) if self.is_on_github(repository) => GitHub::new(app, repository).map_err(unusable),
+            _ => Err(CallError::never("not_connected")),
+        }
     }
 
     fn on_github(&self, app: &GitHubApp, repository: &RepositoryName) -> Result<Arc<dyn GitHost>, CallError> {

@@ -225,7 +225,7 @@ impl Interactions<'_> {
             Vote::Approve(reason) => (Choice::Approve, reason),
             Vote::Reject(reason) => (Choice::Reject, Some(reason)),
         };
-        let rejection = reason.filter(|_| decision == Choice::Reject);
+        let rejection = if decision == Choice::Reject { reason } else { None };
         let refusal = match target {
             Target::Run(run) => {
                 let reason = reason.map(str::to_owned);

@@ -106,7 +106,7 @@ async fn answer(clients: &'static Clients, request: &HttpRequest, now: Timestamp
         context: clients.context(now),
         refused_callers: &REFUSED_CALLERS,
         web_api: &CLIENT.with(parameters, call_until),
-        review_console: ConsoleUrls::new(&console).filter(|_| has_review_links),
+        review_console: if has_review_links { ConsoleUrls::new(&console) } else { None },
         changes: Changes { rules: clients.configuration_rules(), worker: &clients.configure_function(), call_until },
     };
     interactions.answer(&verified, request.request_id()).await

@@ -22,7 +22,7 @@ impl Interactions<'_> {
         kind: LinkKind,
     ) -> Result<Option<String>, Error> {
         let StepContext { store, now, .. } = self.context;
-        let console = self.review_console.filter(|_| kind == LinkKind::Review || self.has_failure_links);
+        let console = if kind == LinkKind::Review || self.has_failure_links { self.review_console } else { None };
         let Some(console) = console else { return Ok(Some(replies::links_are_off(kind).to_owned())) };
         // Reading the runs and calling Slack can take longer than Slack waits.
         if let Some(deferral) = self.deferral {

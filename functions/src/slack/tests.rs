@@ -196,7 +196,7 @@ impl World {
         let interactions = Interactions {
             context: self.context(),
             web_api: &self.forms,
-            review_console: ConsoleUrls::new("https://console.example").filter(|_| !self.lacks_review_links),
+            review_console: if self.lacks_review_links { None } else { ConsoleUrls::new("https://console.example") },
             has_failure_links: !self.lacks_review_links,
             changes,
             deferral: (!event.deferred).then_some(&self.deferrals as &dyn Deferral),

@@ -121,9 +121,9 @@ impl Missing {
             self.remedy.or_else(|| REMEDIES.iter().find(|(text, _)| line.contains(text)).map(|(_, remedy)| *remedy));
         let signs = plan_needs().needs.iter().flat_map(|need| &need.explains);
         self.signs.extend(signs.filter(|sign| line.contains(sign.as_str())));
-        self.kinds.extend(
-            type_of_address(part("/diagnostic/address")).filter(|_| self.kinds.len() < FIELDS).map(str::to_owned),
-        );
+        if self.kinds.len() < FIELDS {
+            self.kinds.extend(type_of_address(part("/diagnostic/address")).map(str::to_owned));
+        }
         self.learn_reader(part("/diagnostic/address"), part("/diagnostic/summary"));
         let named = match part("/diagnostic/summary") {
             "Unsupported OpenTofu Core version" | "Unsupported Terraform Core version" | "Incompatible module" => {
@@ -154,8 +154,11 @@ impl Missing {
             }
             _ => return,
         };
-        let name = named.rsplit('"').nth(1).filter(|_| self.fields.len() < FIELDS);
-        self.fields.extend(name.map(str::to_owned));
+        if self.fields.len() < FIELDS
+            && let Some(name) = named.rsplit('"').nth(1)
+        {
+            self.fields.insert(name.to_owned());
+        }
     }
 }
 

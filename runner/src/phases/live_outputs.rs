@@ -70,7 +70,10 @@ fn is_published(context: &PhaseContext<'_>, source: &Source, state: Option<&[u8]
 /// Checks that the states which others can write still have the outputs that the plan has used. `given` is the order as it came.
 pub(super) fn check_unchanged(context: &PhaseContext<'_>, given: &WorkOrder, reads: &Reads) -> Result<()> {
     for (offered, source) in given.sources.iter().zip(&context.order.sources) {
-        let Some(live) = offered.live.as_ref().filter(|_| reads.used.contains(&source.workspace)) else { continue };
+        let Some(live) = &offered.live else { continue };
+        if !reads.used.contains(&source.workspace) {
+            continue;
+        }
         let state = fetch_state(context, live)?;
         if source.live.is_none() && is_published(context, source, state.as_deref()) {
             continue;

@@ -354,9 +354,10 @@ fn check_lock_file(order: &WorkOrder) -> Result<()> {
 /// Checks that the engine's own workspace has a state. An engine creates the state of a new one before it plans, and the role of a
 /// plan cannot write it.
 fn check_engine_workspace(context: &PhaseContext<'_>) -> Result<()> {
-    let Some(name) = context.order.engine_workspace.as_ref().filter(|_| context.order.backend.is_none()) else {
+    let Some(name) = &context.order.engine_workspace else { return Ok(()) };
+    if context.order.backend.is_some() {
         return Ok(());
-    };
+    }
     let limit = context.config.limits.document_bytes;
     if state::read(context.cloud, context.order, limit)?.0 != StateIdentity::None {
         return Ok(());

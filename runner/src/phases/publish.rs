@@ -170,7 +170,7 @@ fn attempt(
     write(context, folder, &outputs_key(workspace, run), &outputs)?;
     write(context, folder, &resources_key(workspace, run), &resources)?;
     let current = Publication { run: run.clone(), digest: outputs.digest() };
-    let state = identity.digest().filter(|_| context.order.backend.is_some());
+    let state = if context.order.backend.is_some() { identity.digest() } else { None };
     write(context, folder, &outputs_head_key(workspace), &Head { current, changing: None, state })?;
     Ok(format!("outputs: {} published, {} withheld", outputs.values.len(), outputs.withheld.len()))
 }

@@ -119,8 +119,10 @@ impl Reads {
     pub(crate) fn explain(&self, order: &WorkOrder, ended: &Ended) -> Result<()> {
         let mapped = || order.sources.iter().filter(|source| !source.remote_states.is_empty());
         let missed = |name: &str| {
-            let uses = self.blocks.values().filter(|_| ended.missing.fields.contains(name));
-            uses.filter_map(|uses| uses.named.get(name)).map(String::as_str).next()
+            if !ended.missing.fields.contains(name) {
+                return None;
+            }
+            self.blocks.values().find_map(|uses| uses.named.get(name)).map(String::as_str)
         };
         mapped().try_for_each(|source| refuse_withheld(source, missed, None))?;
         if ended.missing.state {
@@ -164,7 +166,9 @@ impl Reads {
                     current.run
                 )));
             }
-            if let Some(run) = changing.filter(|_| !order.is_preview()) {
+            if !order.is_preview()
+                && let Some(run) = changing
+            {
                 return Err(changed(format!(
                     "{run} changes the outputs of workspace `{name}` and has not published the new ones. If that run has \
                      finished, approve a full run in `{name}` to publish them, even one without changes: a fix, `plangate \

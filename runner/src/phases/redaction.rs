@@ -109,7 +109,7 @@ pub(super) fn learn_plan(
     };
     let mut found = learn(context, &policy.clone().with_public(&[]), inputs);
 
-    let to_apply = plan.as_ref().filter(|_| context.order.phase == Phase::Apply);
+    let to_apply = if context.order.phase == Phase::Apply { plan.as_ref() } else { None };
     context.log.filter.extend(found.take_message_filter(modules, to_apply));
     Ok(())
 }

@@ -69,7 +69,8 @@ impl RemoteStates {
             current.extend(read.texts().map(str::to_owned));
 
             // Side by side, all outputs of a state that `reads` does not map are redacted anyway.
-            let source = StateSource::from_block(context, &attributes).filter(|_| context.order.beside.is_none());
+            let source =
+                if context.order.beside.is_none() { StateSource::from_block(context, &attributes) } else { None };
             let offered = source.and_then(|source| {
                 states.entry(source).or_insert_with_key(|source| source.read_outputs(context, object)).as_ref()
             });
@@ -85,7 +86,9 @@ impl RemoteStates {
                 let (public, others): (Vec<_>, Vec<_>) =
                     value.scalars().map(str::to_owned).partition(|text| published.contains(text));
                 self.outputs.published.extend(public);
-                self.outputs.withheld.extend(others.into_iter().filter(|_| is_withheld));
+                if is_withheld {
+                    self.outputs.withheld.extend(others);
+                }
 
                 let is_published = !is_withheld && value.texts().all(|text| self.outputs.published.contains(text));
                 *is_public.entry(name.to_string()).or_insert(true) &= is_published;

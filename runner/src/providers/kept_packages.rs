@@ -170,7 +170,10 @@ pub(crate) fn fetch_early(
 ) -> Result<()> {
     let listed = cloud.list(Place { bucket, key: &folder_key(platform) })?;
     let wanted = lock.providers().iter().flat_map(|provider| candidates(provider, platform, &listed));
-    for (digest, object) in wanted.take_while(|_| !stop.requested()) {
+    for (digest, object) in wanted {
+        if stop.requested() {
+            break;
+        }
         // Only a package that was verified gets the name of its digest.
         get(cloud, Place { bucket, key: &object.key }, object, &digest, &folder.scratch())?;
         move_early(&folder.scratch(), &early_package(folder, platform, &digest)).map_err(io("move a provider"))?;

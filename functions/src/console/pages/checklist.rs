@@ -46,7 +46,7 @@ impl ChecklistBar {
             None => Self { badge: Badge::from_run(&view.run), earlier_applies: None, next: Next::Nothing, step: None },
         };
         // The page of a failed run has them beside its error.
-        let earlier = view.describe_earlier_applies().filter(|_| view.run.failure.is_none());
+        let earlier = if view.run.failure.is_none() { view.describe_earlier_applies() } else { None };
         Self { earlier_applies: earlier.as_deref().map(capital), ..bar }
     }
 

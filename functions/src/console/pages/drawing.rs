@@ -102,7 +102,9 @@ fn connected<'a>(
 ) -> Vec<&'a Document> {
     let (mut group, mut queue) = (Vec::new(), std::collections::VecDeque::from([first]));
     while let Some(id) = queue.pop_front() {
-        if let Some(workspace) = by_id.get(id).filter(|_| seen.insert(id)) {
+        if let Some(workspace) = by_id.get(id)
+            && seen.insert(id)
+        {
             group.push(*workspace);
             queue.extend(workspace.sources());
             queue.extend(order.readers(id));

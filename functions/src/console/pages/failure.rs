@@ -39,7 +39,13 @@ impl Failure {
         // The general advice is to read the log.
         let has_more_to_say = failure.known_cause().is_some()
             || errors.is_empty() && log.is_none_or(|log| log.access == LogAccess::Whole);
-        let advice = if has_step { failure.more_advice() } else { has_more_to_say.then(|| failure.next_step()) };
+        let advice = if run.fresh_run().is_some() {
+            None
+        } else if has_step {
+            failure.more_advice()
+        } else {
+            has_more_to_say.then(|| failure.next_step())
+        };
         let earlier = view.describe_earlier_applies().map(|clause| format!("{}.", capital(&clause)));
         let own = match &run.apply {
             None if earlier.is_some() => Some("This run applied nothing."),
@@ -57,7 +63,7 @@ impl Failure {
             errors,
             further,
             effect,
-            advice: advice.filter(|_| run.fresh_run().is_none()).map(|text| Prose::new(&format!("{}.", capital(text)))),
+            advice: advice.map(|text| Prose::new(&format!("{}.", capital(text)))),
             obstacle: log.and_then(|log| log.obstacle(run)).map(|why| Prose::new(&why)),
         })
     }

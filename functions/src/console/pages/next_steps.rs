@@ -47,7 +47,8 @@ impl NextSteps {
         let mut next = Self::default();
         for step in steps.iter().filter(|step| step.action != StepKind::OpenPullRequest) {
             let merge = step.pull_request.as_ref().map(|id| Dismissed::Merge(id.number));
-            let name = step.run.clone().map(Dismissed::Run).or(merge).filter(|_| step.action == StepKind::Dismiss);
+            let name =
+                if step.action == StepKind::Dismiss { step.run.clone().map(Dismissed::Run).or(merge) } else { None };
             let dismiss = name.map(|name| ConsoleAction::Dismiss(step.workspace.clone(), name));
             next.add(visit, step, dismiss.or_else(|| recovery(step, shown))).await;
         }

@@ -99,11 +99,15 @@ fn row(resource: &ResourceProgress<'_>, linked: Option<&WorkspaceId>) -> Row {
         Actions::DeleteThenCreate | Actions::CreateThenDelete => "replace".to_owned(),
         other => inert(&other.names().join(", ")),
     };
+    let path = match linked {
+        Some(workspace) if is_managed(resource.address) => {
+            Some(Link::resource(workspace.as_str(), resource.address).path)
+        }
+        _ => None,
+    };
     Row {
         address: inert(resource.address),
-        path: linked
-            .filter(|_| is_managed(resource.address))
-            .map(|workspace| Link::resource(workspace.as_str(), resource.address).path),
+        path,
         action,
         state: state.map(|(state, text)| Badge::new(state, text)),
         seconds: resource.seconds,

@@ -31,8 +31,9 @@ pub(in crate::console) async fn page(visit: &Visit<'_>, run: &str, request: &str
 
     let newest = record.runs.get(&run.workspace);
     let request = request.filter(|request| request.run == run.id && request.session.person == *caller.person());
-    let Some(request) = request.filter(|_| newest == Some(&run.id)) else {
-        return Ok(visit.redirect(&ConsoleUrls::RELATIVE.run(newest.unwrap_or(&run.id))));
+    let request = match request {
+        Some(request) if newest == Some(&run.id) => request,
+        _ => return Ok(visit.redirect(&ConsoleUrls::RELATIVE.run(newest.unwrap_or(&run.id)))),
     };
 
     let is_answered = record.seen_presses.contains(&request.id) && record.accepted.is_none();

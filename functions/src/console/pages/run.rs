@@ -189,7 +189,7 @@ fn linked_logs(visit: &Visit<'_>, run: &Run) -> Vec<Phase> {
 
 fn rejection(view: &RunView) -> Option<Rejection> {
     let (by, reason) = view.run.rejection()?;
-    let remedy = view.to_checklist().first_open().filter(|_| view.checklist.is_none()).map(Step::to_item);
+    let remedy = if view.checklist.is_none() { view.to_checklist().first_open().map(Step::to_item) } else { None };
     Some(Rejection { by: name(by).to_owned(), reason: reason.map(inert), remedy })
 }
 

@@ -162,7 +162,7 @@ impl RunLines {
                 verdict: verdict.and_then(|verdict| telling_verdict(run, verdict)).map(VerdictBar::small),
                 missing_approvals: (!view.missing_approvals.is_empty())
                     .then(|| view.run.missing_in_words(&view.missing_approvals).replace('`', "")),
-                expires: run.plan.as_ref().filter(|_| waits).map(|plan| Time::from_now(plan.expires_at, now)),
+                expires: if waits { run.plan.as_ref().map(|plan| Time::from_now(plan.expires_at, now)) } else { None },
             }
         };
         Self { lines: runs.into_iter().map(line).collect() }
@@ -176,7 +176,10 @@ impl RunLines {
 
     /// Makes all links lead to pages that the visit reaches.
     pub(super) fn within(mut self, visit: &Visit<'_>) -> Self {
-        for line in self.lines.iter_mut().filter(|_| visit.is_review()) {
+        if !visit.is_review() {
+            return self;
+        }
+        for line in &mut self.lines {
             line.path = visit.run_path(&line.id);
             line.workspace = line.workspace.take().map(|link| Link { path: line.path.clone(), ..link });
             line.pull_request = None;

@@ -265,7 +265,8 @@ async fn settings(visit: &Visit<'_>, id: &str) -> Result<Answer, Error> {
         fields.remove("state");
     }
     let workspaces = document_list::workspaces(visit.api, visit.caller).await?;
-    let policy = effective.get("policy").and_then(Value::as_str).filter(|_| visit.caller.may(Action::Administer, None));
+    let is_administrator = visit.caller.may(Action::Administer, None);
+    let policy = if is_administrator { effective.get("policy").and_then(Value::as_str) } else { None };
     let may_edit =
         [Action::Administer, Action::Configure].iter().any(|action| visit.caller.may(*action, Some(&workspace)));
     let argument = shell_word(if head.link.text.starts_with('-') { id } else { &head.link.text });

@@ -208,7 +208,10 @@ async fn refused_scopes_are_left_out_until_none_is_optional() {
             scopes.push(asked.get("scope").replace("openid profile", ""));
             let callback = format!("/sign-in/callback?{refusal}&state={}", asked.get("state"));
             let answer = login.world.send(Request::get(&attempt, &callback)).await;
-            let Some(location) = answer.headers.get("location").filter(|_| scopes.len() < 9) else { break answer };
+            if scopes.len() >= 9 {
+                break answer;
+            }
+            let Some(location) = answer.headers.get("location") else { break answer };
             asked = Fields::parse(location.split_once('?').unwrap().1.as_bytes());
             attempt = cookie(&answer, "__Host-plangate-sign-in").unwrap();
         };

@@ -140,7 +140,12 @@ async fn only_a_run_that_can_still_use_a_former_state_keeps_it_from_another_work
                 spec["state"]["key"] = json!("state/other.tfstate")
             })
             .await;
-        edit_run(&world.store, &run, |run| run.on_merge = run.on_merge.take().filter(|_| is_open_pull_request)).await;
+        edit_run(&world.store, &run, |run| {
+            if !is_open_pull_request {
+                run.on_merge = None;
+            }
+        })
+        .await;
 
         let other = WorkspaceId::new([9; 10]);
         let mut spec = crate::testing::workspace_spec(other.as_str(), "payments");

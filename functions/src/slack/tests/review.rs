@@ -48,7 +48,7 @@ impl SlackFunction<'_> {
         let mut function = Interactions {
             context: self.context,
             web_api: slack,
-            review_console: ConsoleUrls::new("https://console.example").filter(|_| self.has_review_links),
+            review_console: if self.has_review_links { ConsoleUrls::new("https://console.example") } else { None },
             has_failure_links: self.has_failure_links,
             changes: Changes { rules: SECOND_PERSON, worker: &worker, call_until },
             deferral: Some(&deferrals),

@@ -141,7 +141,7 @@ impl Caller {
 
     /// The same caller with the person that it names. Only the claim of a bot counts, and it gives no rights.
     pub(crate) fn acting_for(&self, person: Option<&Person>) -> Self {
-        Self { on_behalf_of: person.filter(|_| self.bot).cloned(), ..self.clone() }
+        Self { on_behalf_of: if self.bot { person.cloned() } else { None }, ..self.clone() }
     }
 
     /// The same bot, allowed to propose the merge of its own pull request in `workspaces` without a grant. Either a person has to

@@ -126,9 +126,9 @@ impl Reading<'_> {
 
     async fn of_ended(&self) -> Result<Checklist, Error> {
         let Self { store, workspace, run, now, .. } = *self;
-        let stored = match run.pull_request_id().filter(|_| workspace.follows_branch()) {
-            Some(id) => Checklists::load(store, &id).await?,
-            None => Checklists::default(),
+        let stored = match run.pull_request_id() {
+            Some(id) if workspace.follows_branch() => Checklists::load(store, &id).await?,
+            _ => Checklists::default(),
         };
         let mut circumstances = Circumstances { checklist: stored.of(run), ..Circumstances::default() };
         if run.is_preview() {
@@ -170,7 +170,7 @@ async fn last_approver(store: &dyn Store, candidates: &Candidates, run: &Run) ->
     }
     let mut people = candidates.of(store, &run.workspace).await?;
     people.retain(|person| !run.proposer.includes(person));
-    Ok(people.pop_first().filter(|_| people.is_empty()))
+    Ok(if people.len() == 1 { people.pop_first() } else { None })
 }
 
 /// The status of each workspace that has a readable lock.
@@ -240,8 +240,8 @@ async fn look_closer(
         status.paused.clear();
     }
     drop_merges_in_progress(store, status).await?;
-    if let Some(checked_at) =
-        status.drift_checked_at.filter(|_| status.drift.is_some() || status.changed_inputs.is_some())
+    if (status.drift.is_some() || status.changed_inputs.is_some())
+        && let Some(checked_at) = status.drift_checked_at
         && Box::pin(has_matched_since(store, workspace, checked_at)).await?
     {
         (status.drift, status.changed_inputs) = (None, None);
@@ -260,7 +260,8 @@ async fn look_closer(
     {
         last.is_obsolete = failed_runs::is_obsolete(store, &row.run).await?;
     }
-    if let Some(candidates) = candidates.filter(|_| status.drift.is_some())
+    if status.drift.is_some()
+        && let Some(candidates) = candidates
         && let Some(current) = last_applied(store, workspace).await?
     {
         status.last_approver = last_approver(store, candidates, &current).await?;
@@ -362,7 +363,10 @@ async fn unless_upstream_is_ready(
 
 /// Drops the unapplied merges that the run of a later merge is about to apply. Their own records learn only of its end.
 async fn drop_merges_in_progress(store: &dyn Store, status: &mut WorkspaceStatus) -> Result<(), Error> {
-    let Some(holder) = status.run.as_ref().filter(|_| !status.unapplied.is_empty()) else { return Ok(()) };
+    if status.unapplied.is_empty() {
+        return Ok(());
+    }
+    let Some(holder) = &status.run else { return Ok(()) };
     let Some(row) = RunRow::find(store, holder).await?.filter(|row| !row.run.status.is_terminal()) else {
         return Ok(());
     };

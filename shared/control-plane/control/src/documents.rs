@@ -147,7 +147,7 @@ pub async fn groups_of(store: &dyn Store, person: &Person) -> Result<Vec<Documen
     let own = items.iter().filter_map(|item| {
         let document = view(item).ok()?;
         let group: GroupSpec = serde_json::from_value(document.spec).ok()?;
-        document.id.parse().ok().filter(|_| group.members.contains(person))
+        if group.members.contains(person) { document.id.parse().ok() } else { None }
     });
     Ok(own.collect())
 }

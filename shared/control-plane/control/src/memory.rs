@@ -215,7 +215,7 @@ impl Store for MemoryStore {
             entries.filter(|place| page.as_ref().is_none_or(|page| place > page)).take(PAGE + 1).collect();
         let more = found.len() > PAGE;
         found.truncate(PAGE);
-        let next = found.last().filter(|_| more).cloned();
+        let next = if more { found.last().cloned() } else { None };
         Ok((found.into_iter().map(|(_, key)| key).collect(), next))
     }
 

@@ -34,7 +34,7 @@ pub async fn person_named(store: &dyn Store, name: &Person) -> Result<Option<Per
             }
         }
     }
-    Ok(others.pop().filter(|_| others.is_empty()))
+    Ok(if others.len() == 1 { others.pop() } else { None })
 }
 
 /// The people and bots with a principal, each with whether it is a bot.

@@ -139,9 +139,9 @@ fn provenance(run: &Run, caller: &Caller) -> Provenance {
 /// Whether the run was proposed to make the bundle of an empty plan current. `project` also gives this mark to a run that has to
 /// publish outputs, and decides that anew.
 async fn accepts_empty_plan(store: &dyn Store, run: &Run) -> Result<bool, Error> {
-    match run.derived_from.as_ref().filter(|_| run.makes_current()) {
-        Some(plan) => Ok(RunRow::load(store, plan).await?.run.status == Status::NoChanges),
-        None => Ok(false),
+    match &run.derived_from {
+        Some(plan) if run.makes_current() => Ok(RunRow::load(store, plan).await?.run.status == Status::NoChanges),
+        _ => Ok(false),
     }
 }
 

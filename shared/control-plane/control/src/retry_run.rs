@@ -64,7 +64,9 @@ pub async fn check_retry(store: &dyn Store, caller: &Caller, run: &Run) -> Resul
     }
 
     // Any proposer can name a pull request. It counts only for the plans that plangate shows there.
-    if let Some(id) = run.pull_request_id().filter(|_| run.is_from_forge() || run.is_preview()) {
+    if (run.is_from_forge() || run.is_preview())
+        && let Some(id) = run.pull_request_id()
+    {
         let record = records::find(store, &id).await?;
         if run.is_from_forge() || record.runs.contains_key(&run.workspace) {
             if run.is_side_run() && run.pinned.is_some() && run.local_pull_request().is_none() {

@@ -66,7 +66,10 @@ fn require_effect(caller: &Caller, run: &Run) -> Result<(), Refusal> {
     let Some(cancel) = &run.cancel else { return Ok(()) };
     let message = match (run.fresh_run(), &run.on_merge) {
         (Some(fresh), _) => format!("plangate has ended this run, and {fresh} plans its change again: cancel that one"),
-        (None, _) if let Some(source) = run.pull_request().filter(|_| run.was_replaced()) => {
+        (None, _)
+            if let Some(source) = run.pull_request()
+                && run.was_replaced() =>
+        {
             format!(
                 "newer files have replaced this run. To withdraw its change, comment `/plangate cancel` in {}",
                 source.id
@@ -194,9 +197,10 @@ pub(crate) async fn make_way(context: &StepContext<'_>, urgent: &Run) -> Result<
                 Admits::Nothing => false,
             };
         let only_waits = matches!(row.run.status, Status::AwaitingApproval | Status::Approved | Status::Applying);
-        let Some(reason) = reason_to_make_way(&row.run, urgent).filter(|_| only_waits && would_begin) else {
+        if !only_waits || !would_begin {
             return Ok(Attempt::Done(None));
-        };
+        }
+        let Some(reason) = reason_to_make_way(&row.run, urgent) else { return Ok(Attempt::Done(None)) };
         let token = row.token.clone();
         let cancel = CancelRecord::new(Actor::queue(), Some(reason), now);
         let ended = cancel_unless_begun(&StepContext { store, ..*context }, row, cancel).await?;

@@ -104,7 +104,7 @@ pub async fn record_authors(
         // A repeated job keeps this run, so nothing else would notice that an administrator has registered the account.
         let has_become_known = row.run.proposer.has_unknown_author() && !proposer.has_unknown_author();
         row.run.proposer = proposer;
-        if let Some(pinned) = row.run.pinned.as_ref().filter(|_| has_become_known) {
+        if has_become_known && let Some(pinned) = &row.run.pinned {
             let policy = pinned_policy(context.store, &pinned.policy).await?;
             let findings: Vec<Finding> = row.run.findings().iter().filter_map(FindingRecord::to_finding).collect();
             row.run.required_approvals.retain(|one| one.group.is_some());

@@ -313,7 +313,9 @@ pub(crate) async fn propose_as(
             provenance.makes_current = true;
         }
         // In a pull request, the forge names the people behind a plan.
-        if let Some(first) = first.filter(|_| !matches!(channel, Channel::PullRequest { .. })) {
+        if !matches!(channel, Channel::PullRequest { .. })
+            && let Some(first) = first
+        {
             provenance.differs_from = Box::pin(older_files::differing_branch(store, request, &first)).await?;
             let is_reviewed = request.rollback && is_reviewed_merge(store, &first).await?;
             inherit_proposers(&mut proposer, &first, request.rollback, is_reviewed);

@@ -225,7 +225,9 @@ async fn propose_bundle_of(
         match Box::pin(on_merge::propose_merge(context, plan, &merge)).await? {
             MergeResult::Proposed(run) => return Ok(*run),
             MergeResult::NeedsFreshRun(cause) => {
-                if let Some(source) = provenance.pull_request.as_mut().filter(|_| cause.is_some()) {
+                if cause.is_some()
+                    && let Some(source) = &mut provenance.pull_request
+                {
                     source.reviewed = Some(plan.run.clone());
                     source.outdated = cause;
                 }

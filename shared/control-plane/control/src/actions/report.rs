@@ -71,9 +71,11 @@ pub async fn put_report(context: &StepContext<'_>, caller: &Caller, report: &Pul
         tracing::warn!(%error, "the CI job was not noted");
     }
     // Before the report is stored, which can release an apply.
-    for one in report.workspaces.iter().filter(|_| report.push.is_some()) {
-        if let Some(backend) = backends.get(one.workspace.as_str()) {
-            Box::pin(backend_change::note_push(context, &one.workspace, backend, &one.result)).await?;
+    if report.push.is_some() {
+        for one in &report.workspaces {
+            if let Some(backend) = backends.get(one.workspace.as_str()) {
+                Box::pin(backend_change::note_push(context, &one.workspace, backend, &one.result)).await?;
+            }
         }
     }
     let mut bodies = BTreeMap::new();

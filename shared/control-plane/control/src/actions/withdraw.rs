@@ -94,7 +94,8 @@ async fn pause_and_stop(context: &StepContext<'_>, by: &Actor, merge: &MergeToWi
     let (kind, stop_cause, stopped_run) = match merge.rejected {
         Some(rejected) => (PauseKind::Rejected, Cause::Rejected, Some(&rejected.id)),
         // A run that is canceled records its stop itself.
-        None => (PauseKind::Canceled, Cause::Canceled, merge.plan.filter(|_| merge.pending_apply.is_none())),
+        None if merge.pending_apply.is_some() => (PauseKind::Canceled, Cause::Canceled, None),
+        None => (PauseKind::Canceled, Cause::Canceled, merge.plan),
     };
     let by = merge.rejected.and_then(Run::rejected_by).unwrap_or(by);
     let run = stopped_run.or(merge.pending_apply.map(|run| &run.id)).cloned();

@@ -236,7 +236,10 @@ pub async fn is_due(store: &dyn Store, run: &Run, now: Timestamp) -> Result<bool
         return Ok(true);
     }
     let is_waiting = run.status == Status::AwaitingApproval && !run.plan_expired(now) && is_overdue(run, now);
-    let Some(source) = run.pull_request().filter(|_| is_waiting) else { return Ok(false) };
+    if !is_waiting {
+        return Ok(false);
+    }
+    let Some(source) = run.pull_request() else { return Ok(false) };
     let Some(slack) = find_workspace(store, &run.workspace).await?.and_then(|spec| spec.slack) else {
         return Ok(false);
     };

@@ -38,9 +38,11 @@ async fn load(context: &StepContext<'_>, run: &Run) -> Result<RecordedFacts, Err
 
     let history_key = apply_history_key(&run.workspace);
     let mut keys = vec![history_key.clone(), state_tracker_key(&run.workspace), migration_key(&run.workspace)];
-    keys.extend(
-        run.commit().filter(|_| run.is_from_forge()).map(|commit| upstream_changes_key(&run.workspace, commit)),
-    );
+    if run.is_from_forge()
+        && let Some(commit) = run.commit()
+    {
+        keys.push(upstream_changes_key(&run.workspace, commit));
+    }
     let prefetched = PrefetchedStore::of(store, &keys).await?;
     let tracker = StateTrackerRow::load(&prefetched, &run.workspace).await?.tracker;
     let history = ApplyHistory::of(prefetched.get(&history_key).await?.as_ref(), Some(&tracker))?;
@@ -81,7 +83,10 @@ async fn load(context: &StepContext<'_>, run: &Run) -> Result<RecordedFacts, Err
 /// A side run needs a person anyway.
 async fn outputs_of_others(store: &dyn Store, run: &Run) -> Result<Vec<String>, Error> {
     let is_own_change = (run.is_from_forge() || run.on_merge.is_some()) && !run.is_side_run();
-    let Some(own) = run.pull_request_id().filter(|_| is_own_change) else { return Ok(Vec::new()) };
+    if !is_own_change {
+        return Ok(Vec::new());
+    }
+    let Some(own) = run.pull_request_id() else { return Ok(Vec::new()) };
     let unread = unread_outputs::in_plan(store, run).await?;
     let of_others = unread.iter().filter(|apply| output_authors::is_of_other(apply, &own));
     let names: BTreeSet<&str> = of_others.map(Run::workspace_name).collect();

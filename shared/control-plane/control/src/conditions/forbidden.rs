@@ -47,9 +47,9 @@ pub(crate) async fn check(
     } else {
         // Only `guard` may open the plan. A trial keeps some settings of the pinned policy, so those must be the same.
         let result = trials.try_policy(&run.id, &current).await?.result;
-        match result.filter(|_| policy_for_trial(&current, pinned) == current) {
-            Some(result) => result.after.forbid,
-            None => return Ok(Some(failure(FailureReason::ApprovalsLapsed, NOT_CHECKED))),
+        match result {
+            Some(result) if policy_for_trial(&current, pinned) == current => result.after.forbid,
+            _ => return Ok(Some(failure(FailureReason::ApprovalsLapsed, NOT_CHECKED))),
         }
     };
 

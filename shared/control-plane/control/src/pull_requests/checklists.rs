@@ -108,8 +108,11 @@ impl Checklists {
 
     /// That clause for the workspace of `run`, unless the run can still be applied.
     pub fn ending(&self, run: &Run) -> Option<&str> {
+        if !run.status.is_terminal() {
+            return None;
+        }
         let found = self.endings.iter().find(|(_, workspaces)| workspaces.contains(&run.workspace));
-        found.filter(|_| run.status.is_terminal()).map(|(clause, _)| clause.as_str())
+        found.map(|(clause, _)| clause.as_str())
     }
 
     /// Counts the workspaces for which none of the `shown` runs stands.
@@ -122,7 +125,10 @@ impl Checklists {
 
     /// What failed applies have done in the workspace of `run`, unless that run has completed them since.
     pub fn unfinished(&self, run: &Run) -> &[UnfinishedApply] {
-        self.unfinished.get(&run.workspace).filter(|_| !run.was_fully_applied()).map_or(&[], Vec::as_slice)
+        if run.was_fully_applied() {
+            return &[];
+        }
+        self.unfinished.get(&run.workspace).map_or(&[], Vec::as_slice)
     }
 
     pub async fn load(store: &dyn Store, id: &PullRequestId) -> Result<Self, Error> {
@@ -153,10 +159,10 @@ impl Checklists {
     /// The checklist of `run`, unless the run has changed since.
     pub fn of(&self, run: &Run) -> Option<&Checklist> {
         match self.runs.get(&run.id) {
-            Some(entry) => self.distinct.get(entry.checklist).filter(|_| entry.seen == seen(run)),
+            Some(entry) if entry.seen == seen(run) => self.distinct.get(entry.checklist),
             // While a merge waits for its turn, its plan-only run is the newest.
             None if run.collects_approvals() => self.of_other(run, |other| *other > run.id),
-            None => None,
+            _ => None,
         }
     }
 
@@ -164,7 +170,10 @@ impl Checklists {
     /// another one can be applied.
     pub fn of_workspace(&self, run: &Run) -> Option<&Checklist> {
         let replaces = |other: &RunId| *other > run.id || (*other != run.id && run.outdated().is_some());
-        self.of(run).or_else(|| self.of_other(run, replaces).filter(|_| run.status.is_terminal()))
+        match self.of(run) {
+            None if run.status.is_terminal() => self.of_other(run, replaces),
+            own => own,
+        }
     }
 
     fn of_other(&self, run: &Run, counts: impl Fn(&RunId) -> bool) -> Option<&Checklist> {

@@ -212,7 +212,8 @@ impl StoredPullRequest {
             // At the end of the lease, its process has crashed.
             Some(lease) => Some(lease.until),
             None if self.wanted => Some(now),
-            None => self.record.next.filter(|_| !self.record.ended),
+            None if self.record.ended => None,
+            None => self.record.next,
         }
     }
 

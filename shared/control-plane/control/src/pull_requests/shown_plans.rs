@@ -47,7 +47,8 @@ impl ShownPlans {
             earlier_commits.insert(before.commit.short().to_owned());
         }
         let is_new = !earlier_commits.contains(commit.short());
-        let workspaces = workspaces.filter(|_| is_new).map(|id| (id, ShownPlan::default())).collect();
+        let workspaces =
+            if is_new { workspaces.map(|id| (id, ShownPlan::default())).collect() } else { BTreeMap::new() };
         Self { commit: commit.clone(), earlier_commits, workspaces }
     }
 

@@ -52,7 +52,10 @@ pub async fn uploads(context: &StepContext<'_>, caller: &Caller, report: &PullRe
         // A job that is repeated after the proposal makes a plan of its own.
         if !is_decided && (is_uploaded || !is_proposed) {
             uploads.undecided.push(one.workspace.clone());
-        } else if let Some(run) = merge.runs.get(&one.workspace).filter(|_| is_uploaded && is_proposed) {
+        } else if is_uploaded
+            && is_proposed
+            && let Some(run) = merge.runs.get(&one.workspace)
+        {
             uploads.proposed.insert(one.workspace.clone(), run.clone());
         }
     }
@@ -65,7 +68,10 @@ pub async fn planned_on_merge(
     caller: &Caller,
     report: &PullRequestReport,
 ) -> Result<Vec<WorkspaceId>, Error> {
-    let Some(id) = report.pull_request.as_ref().filter(|_| caller.is_bot()) else { return Ok(Vec::new()) };
+    if !caller.is_bot() {
+        return Ok(Vec::new());
+    }
+    let Some(id) = &report.pull_request else { return Ok(Vec::new()) };
     let waiting = report.workspaces.iter().filter(|one| one.result == ReportedResult::Waiting {});
     let ids = Vec::from_iter(waiting.map(|one| one.workspace.clone()));
 
@@ -78,7 +84,9 @@ pub async fn planned_on_merge(
     if !found.is_empty() {
         let record = records::find(context.store, id).await?;
         // A job can also report a merge under the number of its pull request.
-        found.retain(|_| !record.merged && record.draft.as_ref().is_none_or(|draft| draft.has_ended));
+        if record.merged || record.draft.as_ref().is_some_and(|draft| !draft.has_ended) {
+            return Ok(Vec::new());
+        }
     }
     Ok(found)
 }

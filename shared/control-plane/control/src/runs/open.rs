@@ -175,7 +175,7 @@ pub(crate) fn fresh_run(outdated: &Run, cause: Outdated, actor: &Actor, now: Tim
         }
     }
 
-    let unmerged = outdated.on_merge.as_deref().filter(|_| outdated.awaits_merge());
+    let unmerged = if outdated.awaits_merge() { outdated.on_merge.as_deref() } else { None };
     let commit = unmerged.map(|on_merge| PullRequestCommit {
         pull_request: on_merge.pull_request.clone(),
         commit: on_merge.commit.clone(),

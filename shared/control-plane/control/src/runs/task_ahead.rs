@@ -45,7 +45,10 @@ pub struct TaskAhead {
 impl TaskAhead {
     /// The task of a run for which a person is asked at `now`, if its workspace wants one. A preview has none (`R7`).
     pub(crate) fn of(run: &Run, now: Timestamp) -> Option<Self> {
-        let spec = &run.pinned.as_ref().filter(|_| !run.is_preview())?.spec;
+        if run.is_preview() {
+            return None;
+        }
+        let spec = &run.pinned.as_ref()?.spec;
         let wait_seconds =
             (u32::from(spec.apply_ahead_minutes?) * 60).min(now.seconds_until(run.plan.as_ref()?.expires_at));
         Some(Self { task: TaskParameters::of(run, spec, Phase::Apply), wait_seconds })

@@ -126,7 +126,11 @@ pub(crate) async fn terminate(
     row.run.failure = failure.clone();
     row.token = None;
     let is_overtaken = outdated.is_some() && Box::pin(is_overtaken(store, &row.run)).await?;
-    let mut fresh = note_outdated(&mut row.run, outdated, note.as_deref(), &actor, now).filter(|_| !is_overtaken);
+    // An overtaken run records its cause too. It only gets no fresh run.
+    let mut fresh = note_outdated(&mut row.run, outdated, note.as_deref(), &actor, now);
+    if is_overtaken {
+        fresh = None;
+    }
     row.run.renewed_as = fresh.as_ref().map(|fresh| fresh.id.clone());
     // An upgrade ends all runs of a workspace. If each went to the end of the queue, an older change could follow a newer one.
     let keeps_place = outdated == Some(Outdated::Upgraded);
@@ -202,13 +206,12 @@ pub(crate) async fn terminate(
     if let (Status::Queued, Some(position)) = (before, row.run.queued_as)
         && let Some(entry) = QueueEntry::of(store, &row.run, position).await?
     {
-        match fresh.as_mut().filter(|_| keeps_place) {
-            Some(fresh) => {
-                fresh.queued_as = Some(position);
-                fresh.step(Status::Queued, now)?;
-                writes.push(entry.pass_to(&fresh.id)?);
-            }
-            None => writes.push(entry.delete()),
+        if keeps_place && let Some(fresh) = &mut fresh {
+            fresh.queued_as = Some(position);
+            fresh.step(Status::Queued, now)?;
+            writes.push(entry.pass_to(&fresh.id)?);
+        } else {
+            writes.push(entry.delete());
         }
     }
     let mut lock_granted = false;
@@ -223,7 +226,7 @@ pub(crate) async fn terminate(
                 ledger.append(now, &actor, EventKind::LockQuarantined { run: id.clone(), reason })?;
             } else if lock.lock.lent_to.as_ref() == Some(&id) {
                 lock.lock.lent_to = None;
-            } else if let Some(fresh) = fresh.as_mut().filter(|_| keeps_place) {
+            } else if keeps_place && let Some(fresh) = &mut fresh {
                 fresh.fence = lock.lock.grant(&fresh.id);
                 fresh.step(Status::Planning, now)?;
             } else if let Some(borrower) = lock.lock.lent_to.take() {
@@ -259,7 +262,7 @@ fn note_outdated(
     let is_upgrade = known == Some(Outdated::Upgraded);
     let is_still_wanted =
         (!run.is_preview() || (is_upgrade && run.checked_run().is_none())) && run.interruption().is_none();
-    let refusal = run.failure.as_ref().filter(|_| is_still_wanted && run.has_merged_plan());
+    let refusal = if is_still_wanted && run.has_merged_plan() { run.failure.as_ref() } else { None };
     let cause = known.or(refusal.and_then(|refusal| Outdated::of_failure(refusal.reason)))?;
     if let Some(on_merge) = &mut run.on_merge {
         on_merge.outdated = Some(cause);

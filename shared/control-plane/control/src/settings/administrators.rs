@@ -135,11 +135,16 @@ pub(crate) async fn writes(
     before: Option<&StoredDocument>,
     after: Option<&StoredDocument>,
 ) -> Result<Vec<Write>, Error> {
-    let Some(before) = before.filter(|_| rules.second_person) else { return Ok(Vec::new()) };
+    if !rules.second_person {
+        return Ok(Vec::new());
+    }
+    let Some(before) = before else { return Ok(Vec::new()) };
     let mut ending: BTreeMap<Person, Administered> = BTreeMap::new();
     let mut add = |grant: GrantSpec| {
-        if let Some(person) = grant.person.clone().filter(|_| grant.actions.contains(&Action::Administer)) {
-            ending.entry(person).or_default().add(&grant);
+        if let Some(person) = &grant.person
+            && grant.actions.contains(&Action::Administer)
+        {
+            ending.entry(person.clone()).or_default().add(&grant);
         }
     };
     let mut loaded = None;

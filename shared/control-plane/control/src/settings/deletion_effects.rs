@@ -25,7 +25,7 @@ pub async fn of_workspace(
     let Some(spec) = find_workspace(store, workspace).await? else { return Ok(None) };
     let may_read = caller.may(Action::Read, Some(workspace));
     let canceled = |run: Run| CanceledRun {
-        title: run.title().filter(|_| may_read).map(str::to_owned),
+        title: if may_read { run.title().map(str::to_owned) } else { None },
         destroys: run.options.destroy && !run.is_preview(),
         status: run.status,
         run: run.id,

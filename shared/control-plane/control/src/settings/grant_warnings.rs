@@ -42,7 +42,9 @@ pub async fn warnings(store: &dyn Store, document: &Document, now: Timestamp) ->
 }
 
 async fn of_grant(store: &dyn Store, grant: &GrantSpec, now: Timestamp) -> Result<Vec<String>, Error> {
-    if let Some(until) = grant.until.filter(|_| grant.has_ended(now)) {
+    if let Some(until) = grant.until
+        && grant.has_ended(now)
+    {
         return Ok(vec![format!("the grant expired at {until} and gives no permissions")]);
     }
     let mut warnings = Vec::new();

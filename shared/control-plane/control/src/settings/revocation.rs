@@ -114,7 +114,9 @@ async fn of_grants(store: &dyn Store, (before, after): (GrantSpec, GrantSpec)) -
     let narrowed = after.actions.iter().filter(|action| before.has_action(**action) && !kept.has_action(**action));
     kept.actions.extend(Vec::from_iter(narrowed.copied()));
     kept.until = before.until.into_iter().chain(after.until).min();
-    kept.limits = kept.limits.filter(|_| kept.actions.contains(&Action::Configure));
+    if !kept.actions.contains(&Action::Configure) {
+        kept.limits = None;
+    }
     if !before.has_holder_of(&after) || kept.validate().is_err() {
         return Ok(Common::Nothing);
     }

@@ -38,9 +38,10 @@ pub(super) fn add_token(run: &mut Run, token: &ShortLivedToken) {
 
 /// Returns the warnings of `run`, with those that follow from its plan. `view` is `None` if the plan is too large to read again.
 pub(super) fn of_plan(run: &Run, document: &PlanDocument<'_>, view: Option<&RedactedPlanView<'_>>) -> ApplyWarnings {
-    let Some(pinned) = run.pinned.as_ref().filter(|_| !run.is_beside() && !run.unlocks()) else {
+    let Some(pinned) = &run.pinned else { return ApplyWarnings::default() };
+    if run.is_beside() || run.unlocks() {
         return ApplyWarnings::default();
-    };
+    }
     let limit = limit_seconds(&pinned.spec, document.setup().and_then(|setup| setup.apply_seconds));
 
     let mut expiring_tokens = run.apply_warnings.expiring_tokens.clone();

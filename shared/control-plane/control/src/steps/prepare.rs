@@ -54,7 +54,9 @@ pub async fn prepare(context: &StepContext<'_>, run: &RunId) -> Result<TaskParam
         if !row.run.is_preview() && !lock.lock.held_by(run, row.run.fence) {
             return Err(Error::NotReady { status: row.run.status });
         }
-        if let Some(pinned) = row.run.pinned.as_ref().filter(|_| row.run.plan_order.is_some()) {
+        if row.run.plan_order.is_some()
+            && let Some(pinned) = &row.run.pinned
+        {
             let policy = documents::pinned_policy(&store, &pinned.policy).await?;
             return Ok(Attempt::Done((row.run, policy)));
         }

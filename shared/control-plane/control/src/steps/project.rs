@@ -76,9 +76,9 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
         Status::NoChanges => return Ok(Projected::NoChanges),
         status => return Err(Error::not_ready(status)),
     }
-    let earlier = match row.run.derived_from.as_ref().filter(|_| row.run.makes_current()) {
-        Some(first) => Some(RunRow::load(&store, first).await?.run),
-        None => None,
+    let earlier = match &row.run.derived_from {
+        Some(first) if row.run.makes_current() => Some(RunRow::load(&store, first).await?.run),
+        _ => None,
     };
     if has_to_be_applied(&StepContext { store: &store, ..*context }, &row.run).await?
         && !has_vanished_resource(objects, &row.run).await?
@@ -178,11 +178,13 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
 /// full apply publishes outputs, and makes its configuration the current one.
 async fn has_to_be_applied(context: &StepContext<'_>, run: &Run) -> Result<bool, Error> {
     let is_empty = run.plan.as_ref().is_some_and(|plan| plan.exit_code == PlanExit::NoChanges);
-    let could = is_empty && !run.is_preview() && run.options.is_default();
-    if could && ApplyHistory::load(context.store, &run.workspace).await?.is_latest_partial(context.store).await? {
+    if !is_empty || run.is_preview() || !run.options.is_default() {
+        return Ok(false);
+    }
+    if ApplyHistory::load(context.store, &run.workspace).await?.is_latest_partial(context.store).await? {
         return Ok(true);
     }
-    match run.pinned.as_ref().filter(|_| could) {
+    match &run.pinned {
         Some(pinned) => outputs::are_awaited(context.store, context.objects, &run.workspace, &pinned.spec).await,
         None => Ok(false),
     }

@@ -67,7 +67,10 @@ pub async fn find_uploader(
     let mut results = reported.filter(|one| one.workspace == *workspace).map(|one| one.result);
     let has_it =
         results.any(|result| matches!(result, ReportedResult::Uploaded { bundle: found, .. } if found == bundle));
-    Ok(item.attributes.get(REPORTER_ATTRIBUTE).filter(|_| has_it).and_then(|name| name.parse().ok()))
+    if !has_it {
+        return Ok(None);
+    }
+    Ok(item.attributes.get(REPORTER_ATTRIBUTE).and_then(|name| name.parse().ok()))
 }
 
 /// Finds the report of the push that brought each of `commits` to a branch, and keeps what `extract` makes of it. A history can have

@@ -104,7 +104,7 @@ impl RunRow {
 
     /// The token, if the execution waits with it for an apply. Only the task that was started ahead has no token of its own.
     pub(crate) fn token_of_apply(&self) -> Option<String> {
-        self.token.clone().filter(|_| self.run.status == Status::Applying)
+        if self.run.status == Status::Applying { self.token.clone() } else { None }
     }
 
     /// The write that stores the run.

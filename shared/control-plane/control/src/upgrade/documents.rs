@@ -66,7 +66,7 @@ async fn rewrite(context: &StepContext<'_>, key: &Key, region: &str) -> Result<A
     new.version = item.version;
     new.lists = Some((config_list(after.kind), after.id.clone()));
 
-    let workspace = after.id.parse().ok().filter(|_| after.kind == DocumentKind::Workspace);
+    let workspace = if after.kind == DocumentKind::Workspace { after.id.parse().ok() } else { None };
     let mut chain = ChainRow::load(store, workspace.map_or(Chain::Gate, Chain::Workspace)).await?;
     let event = EventKind::DocumentChanged {
         document: after.kind,

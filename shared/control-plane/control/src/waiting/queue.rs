@@ -77,7 +77,7 @@ pub async fn count(store: &dyn Store, lock: &Lock, run: Option<&Run>) -> Result<
     let counted = entries.len() as u64;
     let position =
         run.and_then(|run| entries.iter().position(|entry| entry.run == run.id)).map(|index| index as u64 + 1);
-    let last = entries.last().filter(|_| entries.len() == COUNTED);
+    let last = if entries.len() == COUNTED { entries.last() } else { None };
     let Some(last) = last.and_then(|entry| entry.key.sk.strip_prefix(QUEUE)?.parse::<u64>().ok()) else {
         return Ok((counted, position));
     };

@@ -84,7 +84,7 @@ impl ApplyHistory {
 
     /// The baseline, while no apply has made another configuration the current one.
     pub fn current_baseline(&self) -> Option<&Baseline> {
-        self.baseline.as_ref().filter(|_| self.current.is_none())
+        if self.current.is_none() { self.baseline.as_ref() } else { None }
     }
 
     /// Whether the plan of that run was partial.
@@ -184,10 +184,13 @@ impl ApplyHistory {
         }
         let mut findings = Vec::from_iter(run.makes_current().then(|| Finding::plan(FindingCode::MadeCurrent)));
         let applies_bundle = !run.is_preview() && !run.options.refresh_only && !run.options.destroy;
+        if !applies_bundle {
+            return Ok(findings);
+        }
         // A pull request or a rollback can follow an apply that has failed, and still lack what the workspace runs.
         let may_lack_it = run.pull_request().is_some() || run.is_proposed_as_rollback();
         let current = self.current.as_ref().filter(|current| may_lack_it && self.latest() != Some(current));
-        for applied in self.latest().into_iter().chain(current).filter(|_| applies_bundle) {
+        for applied in self.latest().into_iter().chain(current) {
             if let Some(RunRow { run: applied, .. }) = RunRow::find(store, applied).await?
                 && self.is_older(run, &applied)
             {

@@ -115,7 +115,10 @@ impl BranchFacts {
 
     /// Reads the facts for a run that a pull request has proposed.
     pub async fn find(store: &dyn Store, run: &Run) -> Result<Option<Self>, Error> {
-        let Some(commit) = run.commit().filter(|_| run.is_from_forge()) else { return Ok(None) };
+        if !run.is_from_forge() {
+            return Ok(None);
+        }
+        let Some(commit) = run.commit() else { return Ok(None) };
         store.get(&branch_facts_key(&run.workspace, commit)).await?.as_ref().map(Self::from_item).transpose()
     }
 
@@ -149,13 +152,13 @@ impl BranchFacts {
 
     fn pending(&self) -> Option<&BranchChange> {
         let running = self.included.iter().find(|change| change.arrival == Arrival::ChecksRunning);
-        running.or(self.later.first().filter(|_| self.head == BranchHead::Planning))
+        if self.head == BranchHead::Planning { running.or(self.later.first()) } else { running }
     }
 
     /// The change for whose checks or plan the apply of `run` waits. An urgent run waits for none.
     pub fn awaited(&self, run: &Run, now: Timestamp) -> Option<&BranchChange> {
         let is_in_time = self.pending_since.is_some_and(|since| since.seconds_until(now) < MAX_PENDING_SECONDS);
-        self.pending().filter(|_| is_in_time && run.urgent().is_none())
+        if is_in_time && run.urgent().is_none() { self.pending() } else { None }
     }
 }
 

@@ -114,7 +114,7 @@ pub(crate) async fn record_result(store: &dyn Store, run: &mut Run, now: Timesta
         Some(DriftCause::Refresh)
     } else if has_changes && Box::pin(is_written_outside(store, &run.workspace)).await? {
         // This plan has a waiting merge too, so it cannot tell what is left of the drift.
-        if let Some(known) = before.as_ref().and_then(|drift| drift.finding.as_ref()).filter(|_| has_other_files) {
+        if has_other_files && let Some(known) = before.as_ref().and_then(|drift| drift.finding.as_ref()) {
             run.drift = Some(DriftStatus::Standing { first: known.run.clone() });
             return Ok(DriftResult::default());
         }
@@ -123,7 +123,7 @@ pub(crate) async fn record_result(store: &dyn Store, run: &mut Run, now: Timesta
         None
     };
     // That the branch has other files, the standing of the workspace tells.
-    let changes = run.projection.as_ref().filter(|_| has_changes && (cause.is_some() || !has_other_files));
+    let changes = if has_changes && (cause.is_some() || !has_other_files) { run.projection.as_ref() } else { None };
     let (after, status) = match (changes, cause) {
         (Some(changes), None) => Drift::after_behind(before.as_ref(), &run.workspace, &run.id, changes, now),
         _ => Drift::after(before.as_ref(), &run.workspace, &run.id, changes, now),

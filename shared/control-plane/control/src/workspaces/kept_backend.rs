@@ -70,7 +70,10 @@ pub(crate) async fn refusal(
             format!("{SETTING_CHANGED} since this plan was made"),
         )));
     }
-    let Some(backend) = run.kept_backend().filter(|_| !run.unlocks()) else { return Ok(None) };
+    if run.unlocks() {
+        return Ok(None);
+    }
+    let Some(backend) = run.kept_backend() else { return Ok(None) };
 
     let stored = store.get(&branch_backend_key(&run.workspace)).await?;
     let newest = match stored.as_ref().map(rows::read).transpose()? {
@@ -97,6 +100,9 @@ pub(crate) async fn refusal(
 
 /// The finding of a configuration that takes the locks `team`.
 pub(crate) fn lock_finding(run: &Run, team: Option<&BackendLocks>) -> Option<Finding> {
-    let difference = run.kept_backend()?.lock_difference(team.filter(|_| !run.is_proposed_as_rollback())?)?;
+    if run.is_proposed_as_rollback() {
+        return None;
+    }
+    let difference = run.kept_backend()?.lock_difference(team?)?;
     Some(Finding::plan(FindingCode::LocksChanged).with(Detail::Cause(difference)))
 }

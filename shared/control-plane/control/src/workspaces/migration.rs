@@ -141,17 +141,23 @@ pub(crate) fn has_leave_freeze(lock: &Lock) -> bool {
 pub(crate) async fn record_apply(store: &dyn Store, run: &Run, is_unknown: bool) -> Result<Option<Write>, Error> {
     let mut row = MigrationRow::load(store, &run.workspace).await?;
     let before = row.migration.clone();
-    if let Some(apply) = finished_apply(run, is_unknown).filter(|_| row.is_stored() && run.kept_backend().is_none()) {
+    if row.is_stored()
+        && run.kept_backend().is_none()
+        && let Some(apply) = finished_apply(run, is_unknown)
+    {
         row.migration.record_apply(apply);
     }
     (row.migration != before).then(|| row.put()).transpose()
 }
 
 pub(super) fn finished_apply(run: &Run, is_unknown: bool) -> Option<FinishedApply> {
-    let apply = run.apply.as_ref().filter(|_| !run.unlocks() && (is_unknown || run.applied_state().is_some()))?;
+    let apply = run.apply.as_ref()?;
+    if run.unlocks() || (!is_unknown && run.applied_state().is_none()) {
+        return None;
+    }
     Some(FinishedApply {
         before: run.plan.as_ref().and_then(|plan| plan.state.digest()),
-        after: apply.state_after.as_ref().and_then(|state| state.digest()).filter(|_| !is_unknown),
+        after: if is_unknown { None } else { apply.state_after.as_ref().and_then(|state| state.digest()) },
         has_changes: !run.makes_current(),
         is_complete: run.was_fully_applied() && !run.options.refresh_only && !run.has_skipped_refresh(),
     })

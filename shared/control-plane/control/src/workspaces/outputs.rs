@@ -156,7 +156,7 @@ async fn live_state(
 pub(crate) fn recorded(run: &Run, planned: &Planned) -> Option<Vec<OutputsRead>> {
     let record = |workspace: &WorkspaceId| {
         let offer = run.sources.iter().find(|offer| offer.workspace == *workspace)?;
-        let live = planned.live_outputs.get(workspace).filter(|_| offer.live.is_some());
+        let live = if offer.live.is_some() { planned.live_outputs.get(workspace) } else { None };
         let outputs = match live {
             Some(digest) => Publication { run: run.id.clone(), digest: *digest },
             None => offer.outputs.get().ok()?.clone(),

@@ -169,7 +169,10 @@ pub(crate) async fn record(
 
 /// Forgets the changes that the apply of `run` has written into the state, so that the same edit is a new one next time.
 pub(crate) async fn forget_applied(store: &dyn Store, run: &Run) -> Result<Option<Write>, Error> {
-    let Some(plan) = run.plan.as_ref().filter(|_| run.was_fully_applied() && !run.unlocks()) else { return Ok(None) };
+    if !run.was_fully_applied() || run.unlocks() {
+        return Ok(None);
+    }
+    let Some(plan) = &run.plan else { return Ok(None) };
     let row = RecordedRow::load(store, &run.workspace).await?;
     let mut recorded = row.changes.clone();
     recorded.retain(|_, one| one.at > plan.received_at || plan.refresh_skipped);

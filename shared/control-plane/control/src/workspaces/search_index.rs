@@ -134,7 +134,9 @@ impl Search {
     fn add(&mut self, workspace: &WorkspaceId, entries: impl IntoIterator<Item = Entry>) {
         for mut entry in entries {
             // Release 0.6 has cataloged these ids. They go before the comparison, or a search could test a guess.
-            entry.id.take_if(|_| has_generated_id(&entry.address));
+            if entry.id.is_some() && has_generated_id(&entry.address) {
+                entry.id = None;
+            }
             let texts = Vec::from_iter(entry.texts().map(|text| text.to_lowercase()));
             self.bytes += texts.iter().map(String::len).sum::<usize>();
             if !self.text.split_whitespace().all(|word| texts.iter().any(|text| text.contains(word))) {

@@ -16,7 +16,7 @@ pub(super) fn failure_of(
 ) -> Option<PhaseFailure> {
     // A team's backend should have a state even before plangate has recorded one, because its location can be wrong.
     let is_unexpectedly_empty = *state == StateIdentity::None && !tracker.starts_empty;
-    if let Some(backend) = run.kept_backend().filter(|_| is_unexpectedly_empty) {
+    if is_unexpectedly_empty && let Some(backend) = run.kept_backend() {
         let url = backend.location().url();
         let detail = format!("there is no state at `{url}`, so this plan would create everything again");
         return Some(failure(FailureReason::StateMissing, detail));

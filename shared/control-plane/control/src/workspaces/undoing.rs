@@ -28,7 +28,7 @@ pub async fn find(store: &dyn Store, objects: &dyn Objects, plan: &Run) -> Resul
         AheadCause::Unmerged if pull_request.is_some() && *pull_request == plan.pull_request_id() => false,
         AheadCause::Unmerged | AheadCause::Urgent | AheadCause::Rollback => undoes(objects, &origin, plan).await,
     };
-    Ok(standing.filter(|_| may_undo))
+    Ok(if may_undo { standing } else { None })
 }
 
 fn is_about_undoing(finding: &FindingRecord) -> bool {

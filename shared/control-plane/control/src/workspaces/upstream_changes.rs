@@ -31,7 +31,10 @@ pub struct UpstreamChange {
 
 /// Reads the changes for a run that a pull request has proposed.
 pub(crate) async fn find(store: &dyn Store, run: &Run) -> Result<Vec<UpstreamChange>, Error> {
-    let Some(commit) = run.commit().filter(|_| run.is_from_forge()) else { return Ok(Vec::new()) };
+    if !run.is_from_forge() {
+        return Ok(Vec::new());
+    }
+    let Some(commit) = run.commit() else { return Ok(Vec::new()) };
     let item = store.get(&upstream_changes_key(&run.workspace, commit)).await?;
     Ok(item.as_ref().map(rows::read).transpose()?.unwrap_or_default())
 }

@@ -62,7 +62,7 @@ async fn applies_since(store: &dyn Store, followed: &Run, previous: Option<&Run>
     };
     let known = previous.and_then(|previous| last_followed(previous, followed));
     let end = known.map_or(ids.len(), |known| position(&known.run));
-    let since = previous.filter(|_| known.is_none()).map(|previous| previous.proposed_at);
+    let since = if known.is_none() { previous.map(|previous| previous.proposed_at) } else { None };
 
     let mut applies = Vec::new();
     for (index, id) in ids.iter().enumerate().skip(position(&followed.id)) {
@@ -114,7 +114,10 @@ async fn compare_with(
         plans.drain(..followed);
     }
 
-    let workspace = runs.first().filter(|_| has_overlap)?.workspace.clone();
+    if !has_overlap {
+        return None;
+    }
+    let workspace = runs.first()?.workspace.clone();
     let is_same_repository = |apply: &&Run| {
         apply
             .pull_request()

@@ -154,7 +154,7 @@ pub(crate) async fn statuses(
     let migrating = Vec::from_iter(found.iter().filter(|(_, one)| one.migration.is_some()).map(|(id, _)| id.clone()));
     for (workspace, document) in migrating.iter().zip(each_of_workspaces(store, &migrating).await?) {
         let is_beside = document.is_ok_and(|one| one.spec.get("beside").is_some_and(|beside| !beside.is_null()));
-        if let Some(status) = found.get_mut(workspace).filter(|_| is_beside) {
+        if is_beside && let Some(status) = found.get_mut(workspace) {
             status.migration = Some(MigrationStatus::Beside);
         }
     }
@@ -295,7 +295,8 @@ async fn problems(store: &dyn Store, workspaces: &[WorkspaceId]) -> Result<BTree
             drift.map_or((None, None, None, None), |one| (one.looked_at, one.finding, one.behind, one.failing));
         let failed = latest.as_ref().filter(|run| run.status == Status::Failed);
         let partial = latest.as_ref().filter(|run| run.status == Status::Applied && run.options.is_partial());
-        let drift = finding.filter(|_| applied_at <= looked_at).map(|finding| finding.run);
+        let is_check_current = applied_at <= looked_at;
+        let drift = if is_check_current { finding.map(|finding| finding.run) } else { None };
         let tracker = trackers.get(workspace).and_then(parsed).unwrap_or_else(|| StateTracker::new(workspace.clone()));
         let problems = Problems {
             migration: MigrationRow::from_item(workspace, migrations.get(workspace)).ok().map(|row| (row, tracker)),
@@ -307,7 +308,7 @@ async fn problems(store: &dyn Store, workspaces: &[WorkspaceId]) -> Result<BTree
             current_pull_request: drift.as_ref().and(current).and_then(|run| run.local_pull_request().cloned()),
             reserved_for: history.holder().cloned(),
             drift,
-            changed_inputs: behind.filter(|_| applied_at <= looked_at).map(|behind| behind.run),
+            changed_inputs: if is_check_current { behind.map(|behind| behind.run) } else { None },
             drift_checked_at: looked_at,
             failed_check: failing.map(|failing| failing.run),
             stopped: Stops::of(stops.get(workspace))

@@ -81,7 +81,9 @@ pub(crate) async fn propose_merge(
     .await?;
     if run.has_merged_plan() {
         // If this call is lost, the sweeper repeats it.
-        if let Some(token) = token.filter(|_| run.status == Status::Proposed) {
+        if run.status == Status::Proposed
+            && let Some(token) = token
+        {
             wake(workflow, &run.id, &token).await;
         }
         while let Some(fresh) = run.fresh_run().cloned() {
@@ -91,7 +93,7 @@ pub(crate) async fn propose_merge(
     }
 
     // The run has to end before another one is proposed, or a rejection could come in between and stop nothing.
-    let cause = obstacle(&run, plan, merge, now).filter(|_| !run.status.is_terminal());
+    let cause = if run.status.is_terminal() { None } else { obstacle(&run, plan, merge, now) };
     if let Some(cause) = cause {
         run = set_aside(context, &run.id, cause).await?;
     }
@@ -132,7 +134,9 @@ fn take_over(run: &mut Run, plan: &MergedPlan, merge: &Merge<'_>, now: Timestamp
         // It is the reviewed plan itself.
         source.reviewed = None;
     }
-    if let Some(on_merge) = run.on_merge.as_mut().filter(|_| plan.has_other_merges) {
+    if plan.has_other_merges
+        && let Some(on_merge) = &mut run.on_merge
+    {
         on_merge.review_gap.get_or_insert(ReviewGap::OtherMerge);
     }
     Ok(())

@@ -165,7 +165,7 @@ impl<'a> Folder<'a> {
         if outcome.waits && !accept {
             let first = revocation::write_first(&context, rules, self.caller, &write).await?;
             return Ok(Attempt::Waits(first.map(|(write, outcome)| {
-                let after = outcome.document.filter(|_| write.content.is_some());
+                let after = if write.content.is_some() { outcome.document } else { None };
                 Box::new(DraftChange {
                     write,
                     before,
@@ -176,12 +176,14 @@ impl<'a> Folder<'a> {
                 })
             })));
         }
-        outcome.document.iter().for_each(|document| write.expect(document));
+        if let Some(document) = &outcome.document {
+            write.expect(document);
+        }
         if !outcome.committed {
             let by = Writer::Accepted { by: self.caller.actor(), effects: &outcome.effects };
             configure::write(&context, rules, by, &write, false, None).await?;
         }
-        let after = outcome.document.filter(|_| write.content.is_some());
+        let after = if write.content.is_some() { outcome.document } else { None };
         let (effects, batches) = (outcome.effects, draft.batches());
         Ok(Attempt::Changed(Box::new(DraftChange { write, before, after, effects, waits: accept, batches })))
     }

@@ -51,7 +51,7 @@ impl Change {
     /// The version that the table has afterwards. A deleted workspace keeps its document, because its id can come back.
     pub(super) fn kept(&self) -> Option<StoredDocument> {
         let retired = |before: &StoredDocument| StoredDocument { retired: true, ..before.clone() };
-        let workspace = self.before().filter(|_| self.kind == DocumentKind::Workspace);
+        let workspace = if self.kind == DocumentKind::Workspace { self.before() } else { None };
         self.after.clone().or_else(|| workspace.map(retired))
     }
 
@@ -61,7 +61,7 @@ impl Change {
         let right = match writer {
             Writer::Accepted { .. } => WriteRight::Direct,
             Writer::Caller(caller) if stored.is_none() && after.is_none() => {
-                let workspace = id.parse().ok().filter(|_| *kind == DocumentKind::Workspace);
+                let workspace = if *kind == DocumentKind::Workspace { id.parse().ok() } else { None };
                 caller.require(Action::Administer, workspace.as_ref())?;
                 WriteRight::Direct
             }

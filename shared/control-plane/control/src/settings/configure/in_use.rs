@@ -45,8 +45,11 @@ impl User {
     }
 
     fn document(document: &StoredDocument) -> Self {
-        let name =
-            document.spec.get("name").and_then(Value::as_str).filter(|_| document.kind == DocumentKind::Workspace);
+        let name = if document.kind == DocumentKind::Workspace {
+            document.spec.get("name").and_then(Value::as_str)
+        } else {
+            None
+        };
         let name = name.unwrap_or(&document.id).to_owned();
         Self { kind: document.kind.as_str(), id: document.id.clone(), name }
     }

@@ -84,7 +84,9 @@ async fn move_backend(
 
     known.tracker.forget_state();
     row.migration.keep_in_place();
-    if let Some(source) = source.filter(|_| new.shared_state().is_none()) {
+    if let Some(source) = source
+        && new.shared_state().is_none()
+    {
         row.migration.end_beside(source);
     }
     Ok(vec![known.put()?, row.put()?])
@@ -106,7 +108,8 @@ pub(super) async fn require_other_copy(
 
 fn only_copy_refusal(spec: &WorkspaceSpec, change: &str, tracker: &StateTracker) -> Error {
     let unsaved = tracker.unsaved.as_ref().map(|unsaved| (&unsaved.run, unsaved.discard_command(&tracker.workspace)));
-    let cause = match unsaved.or(tracker.unsettled.as_ref().filter(|_| spec.backend.is_some()).map(|run| (run, None))) {
+    let unsettled = if spec.backend.is_some() { tracker.unsettled.as_ref() } else { None };
+    let cause = match unsaved.or(unsettled.map(|run| (run, None))) {
         Some((run, Some(discard))) => format!(
             "only plangate has the state after the apply of {run}. Recover that state first \
              (docs/operate/recovery.md#recover-a-state-that-was-not-saved), or discard it: `{discard}`"

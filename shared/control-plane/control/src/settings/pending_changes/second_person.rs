@@ -124,7 +124,7 @@ pub(super) async fn require_second_person(
     }
     if change.includes(person) {
         // A pipeline never decides. So the only administrator, for whom it has asked, has to accept the change after a day.
-        let alone = change.alone_at.filter(|_| change.bot);
+        let alone = if change.bot { change.alone_at } else { None };
         return match alone {
             Some(alone_at) if alone_at <= context.now => Ok(()),
             Some(alone_at) => refuse(format!(
@@ -150,13 +150,13 @@ pub(super) async fn require_second_person(
 fn subjects(documents: &[PendingDocument]) -> Vec<Subject> {
     let mut subjects = Vec::new();
     for PendingDocument { write, before, .. } in documents {
-        let workspace: Option<WorkspaceId> = write.id.parse().ok().filter(|_| write.kind == DocumentKind::Workspace);
-        match workspace {
-            Some(id) => {
-                let contents = before.iter().chain(&write.content);
-                subjects.extend(contents.map(|content| Some((id.clone(), content.namespace.clone()))));
-            }
-            None => subjects.push(None),
+        if write.kind == DocumentKind::Workspace
+            && let Ok(id) = write.id.parse::<WorkspaceId>()
+        {
+            let contents = before.iter().chain(&write.content);
+            subjects.extend(contents.map(|content| Some((id.clone(), content.namespace.clone()))));
+        } else {
+            subjects.push(None);
         }
     }
     subjects

@@ -198,9 +198,10 @@ async fn check_decision(store: &dyn Store, run: &Run) -> Result<(), Error> {
 /// newer state has been replaced by the older one again.
 async fn behind_recorded_state(store: &dyn Store, run: &Run) -> Result<Option<PhaseFailure>, Error> {
     let tracker = StateTrackerRow::load(store, &run.workspace).await?.tracker;
-    let Some((plan, recorded)) = run.plan.as_ref().filter(|_| !run.unlocks()).zip(tracker.expected()) else {
+    if run.unlocks() {
         return Ok(None);
-    };
+    }
+    let (Some(plan), Some(recorded)) = (&run.plan, tracker.expected()) else { return Ok(None) };
     if matches!(plan.state.relation_to(&recorded.state), StateRelation::Same | StateRelation::Successor) {
         return Ok(None);
     }

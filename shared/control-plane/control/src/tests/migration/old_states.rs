@@ -62,7 +62,7 @@ impl World {
     pub(super) async fn holds_only_copy(&self) -> bool {
         let answer = migrate::read(self, &self.caller("ana").await, &self.workspace).await.unwrap();
         let only_copy = answer.only_copy.unwrap();
-        assert_eq!(self.deletes(true).await, REFUSED.filter(|_| only_copy));
+        assert_eq!(self.deletes(true).await, if only_copy { REFUSED } else { None });
         only_copy
     }
 

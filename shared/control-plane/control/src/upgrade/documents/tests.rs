@@ -68,9 +68,14 @@ async fn the_workspaces_of_every_release_keep_their_values_and_relax_nothing() {
 
         let after = stored(&world).await;
         for (name, value) in before.as_object().unwrap() {
-            match value.as_object().filter(|_| name == "pull_requests") {
-                Some(rules) => rules.iter().for_each(|(rule, value)| assert_eq!(&after[name][rule], value, "{rule}")),
-                None => assert_eq!(&after[name], value, "{name}"),
+            if name == "pull_requests"
+                && let Some(rules) = value.as_object()
+            {
+                for (rule, value) in rules {
+                    assert_eq!(&after[name][rule], value, "{rule}");
+                }
+            } else {
+                assert_eq!(&after[name], value, "{name}");
             }
         }
         assert_eq!(&after["default_region"], before.get("default_region").unwrap_or(&json!(REGION)));

@@ -106,7 +106,7 @@ impl PauseCause {
 
     /// The run, if the cause is its rejection.
     pub fn rejected_run(&self) -> Option<&RunId> {
-        self.run.as_ref().filter(|_| self.kind == PauseKind::Rejected)
+        if self.kind == PauseKind::Rejected { self.run.as_ref() } else { None }
     }
 
     /// Whether both tell of one event. A single `/plangate cancel` reaches a workspace as a command, by its run, and from upstream.

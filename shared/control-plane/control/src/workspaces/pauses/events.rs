@@ -94,7 +94,7 @@ async fn event(context: &StepContext<'_>, run: &Run, kind: PauseKind, by: &Actor
         affected.add_run(store, change).await?;
     }
 
-    let change = undone.first().filter(|_| kind == PauseKind::RolledBack).unwrap_or(run);
+    let change = if kind == PauseKind::RolledBack { undone.first().unwrap_or(run) } else { run };
     let name = match kind {
         PauseKind::RolledBack | PauseKind::UrgentFix => run.proposer.listed(),
         _ => by.name().to_owned(),

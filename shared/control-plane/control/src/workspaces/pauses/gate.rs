@@ -81,7 +81,10 @@ pub(crate) async fn why_not_applied(
 
 async fn is_withdrawn_by(store: &dyn Store, run: &Run, cause: &PauseCause) -> Result<bool, Error> {
     let is_unwanted = cause.kind.is_withdrawal() || cause.kind == PauseKind::RolledBack;
-    match cause.pull_request.as_ref().filter(|_| is_unwanted && cause.run.as_ref() != Some(&run.id)) {
+    if !is_unwanted || cause.run.as_ref() == Some(&run.id) {
+        return Ok(false);
+    }
+    match &cause.pull_request {
         Some(id) => contains_pull_request(store, run, id).await,
         None => Ok(false),
     }

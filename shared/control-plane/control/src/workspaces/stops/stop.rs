@@ -196,7 +196,7 @@ impl Stop {
     /// What tells the stop of a merge from others. Its plan does not, because it can be repeated.
     pub(super) fn merge(&self) -> Option<(PullRequestId, Cause)> {
         let is_merge = matches!(self.cause, Cause::MergeMissesRequirement | Cause::MergeFailedEarlier);
-        self.pull_request.clone().filter(|_| is_merge).map(|id| (id, self.cause))
+        if is_merge { self.pull_request.clone().map(|id| (id, self.cause)) } else { None }
     }
 
     /// Whether `run` renews the stopped run in its order, so that the earlier workspace has succeeded when it is planned.

@@ -95,7 +95,8 @@ impl WithdrawnChange {
         }
 
         // Without the moves, every approved plan would seem to have accepted the change.
-        if let Some(approved) = self.approved_in.as_ref().filter(|_| withdrawn.has_known_moves())
+        if let Some(approved) = &self.approved_in
+            && withdrawn.has_known_moves()
             && let Some(approved) = planned(store, approved).await?
         {
             let approved = PlanBytes::read(objects, &approved).await;
