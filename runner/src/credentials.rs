@@ -92,6 +92,13 @@ impl Issued {
     }
 }
 
+/// A lease whose file is not written yet.
+struct NewLease {
+    grant: Grant,
+    file: String,
+    issued: Issued,
+}
+
 impl Credentials {
     /// Gets all that the order names for its phase, and hides it in the log.
     ///
@@ -101,9 +108,10 @@ impl Credentials {
         let (mut credentials, mut issued) = (Self::default(), Vec::new());
         credentials.assume_roles(context, folder, &mut issued)?;
         credentials.read_environment(context, folder, &mut issued)?;
-        let secrets = issued.iter().flat_map(|(_, _, one)| &one.secrets);
+        let secrets = issued.iter().flat_map(|lease| &lease.issued.secrets);
+        // The log hides a secret before the engine can read its file.
         context.log.learn(secrets.chain(credentials.secrets.get_mut().iter()));
-        for (grant, file, one) in issued {
+        for NewLease { grant, file, issued: one } in issued {
             folder.give(&file, &one.content)?;
             credentials.leased.get_mut().extend(one.secrets.iter().cloned());
             let usable = one.usable();
@@ -121,7 +129,7 @@ impl Credentials {
         &mut self,
         context: &mut PhaseContext<'_>,
         folder: &Folder,
-        issued: &mut Vec<(Grant, String, Issued)>,
+        issued: &mut Vec<NewLease>,
     ) -> Result<()> {
         let order = context.order;
         let profiles = order.aws_profiles();
@@ -136,11 +144,11 @@ impl Credentials {
             if order.estate.as_ref().is_some_and(|estate| estate.role(order.phase) == *role) {
                 context.evidence.estate_caller = Some(session.caller.clone());
             }
-            issued.push((
-                Grant::Session((*role).to_owned()),
-                process::session_file(number),
-                Issued::of_session(session),
-            ));
+            issued.push(NewLease {
+                grant: Grant::Session((*role).to_owned()),
+                file: process::session_file(number),
+                issued: Issued::of_session(session),
+            });
         }
         let session = |role: &str| roles.iter().position(|one| *one == role);
         let profiles = Vec::from_iter(profiles.iter().map(|(name, role)| (name.as_str(), role.and_then(session))));
@@ -153,7 +161,7 @@ impl Credentials {
         &mut self,
         context: &PhaseContext<'_>,
         folder: &Folder,
-        issued: &mut Vec<(Grant, String, Issued)>,
+        issued: &mut Vec<NewLease>,
     ) -> Result<()> {
         let (order, cloud) = (context.order, context.cloud);
         let variables = || environment::of_phase(&order.environment, order.phase);
@@ -184,7 +192,8 @@ impl Credentials {
                 Origin::TokenFile(audience) => {
                     let token = cloud.identity_token(audience).map_err(unavailable)?;
                     let secret = token.value.clone();
-                    issued.push((Grant::Token(audience.to_owned()), file(name), Issued::of_token(token)));
+                    let grant = Grant::Token(audience.to_owned());
+                    issued.push(NewLease { grant, file: file(name), issued: Issued::of_token(token) });
                     (Some(path(name)), Some(secret))
                 }
             };

@@ -23,7 +23,7 @@ use plangate_records::settings::workspace::{Engine, EngineName};
 use crate::cloud::{Cloud, Place, Protection, store, store_receipt};
 use crate::config::{Config, EngineUser};
 use crate::engine::denials;
-use crate::engine::output::print_held;
+use crate::engine::output::{HeldText, print_held};
 use crate::environment::Invocation;
 use crate::error::{Result, RunnerError};
 use crate::failed_calls;
@@ -117,7 +117,7 @@ pub fn run(task: Task<'_>) -> Result<Option<Receipt>> {
         ));
     }
     // Those of an engine that could not be watched until its end.
-    print_held(&mut log, false);
+    print_held(&mut log, HeldText::Omitted);
     // A call that has failed without ending the phase would only alarm.
     let failed_calls = failed_calls::take();
     if let Some(error) = &result.failure {

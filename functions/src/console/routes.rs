@@ -64,20 +64,20 @@ async fn route(console: &Console<'_>, request: &HttpRequest, identified: &mut Op
         ("POST", ["sign-out"]) => return sign_in::sign_out(console, request).await,
         _ => {}
     }
-    let Some((session, signed_in, caller)) = sign_in::signed_in(console, request).await? else {
+    let Some(sign_in::SignedIn { secret, session, caller }) = sign_in::signed_in(console, request).await? else {
         return sign_in::ask(console, request);
     };
     let visit = Visit {
         api: &console.api,
         enabled: console.enabled,
-        entry: Entry::SignedIn(&signed_in),
+        entry: Entry::SignedIn(&session),
         caller: identified.insert(caller),
-        session: &session,
+        session: &secret,
         query: request.query_fields(),
         has_cli: OnceLock::new(),
     };
     // Some checks look up grants by the person's name, and a guest must not get to them.
-    if let SignedInAs::Guest { user, .. } = &signed_in.identity
+    if let SignedInAs::Guest { user, .. } = &session.identity
         && method != "GET"
     {
         return match path.as_slice() {

@@ -85,11 +85,14 @@ fn session_of(request: &HttpRequest) -> Option<Secret> {
     Secret::parse(request.cookie(SESSION_COOKIE)?)
 }
 
+pub(super) struct SignedIn {
+    pub(super) secret: Secret,
+    pub(super) session: Session,
+    pub(super) caller: Caller,
+}
+
 /// The session of a request and its person, unless it has ended or its identity has lost the principal.
-pub(super) async fn signed_in(
-    console: &Console<'_>,
-    request: &HttpRequest,
-) -> Result<Option<(Secret, Session, Caller)>, Error> {
+pub(super) async fn signed_in(console: &Console<'_>, request: &HttpRequest) -> Result<Option<SignedIn>, Error> {
     let api = &console.api;
     let Some(secret) = session_of(request) else { return Ok(None) };
     let Some(session) = sessions::find(api.store, &secret.digest(), api.now).await? else { return Ok(None) };
@@ -102,7 +105,7 @@ pub(super) async fn signed_in(
     if !is_still_accepted {
         return Ok(None);
     }
-    Ok(session.caller(api.store, api.administrator, api.now).await?.map(|caller| (secret, session, caller)))
+    Ok(session.caller(api.store, api.administrator, api.now).await?.map(|caller| SignedIn { secret, session, caller }))
 }
 
 fn reader_group<'a>(console: &Console<'a>) -> Option<&'a str> {
@@ -198,16 +201,27 @@ async fn begin_attempt(
     }
 }
 
-fn attempt_of(request: &HttpRequest) -> Option<(Secret, String, u8)> {
+struct AttemptCookie {
+    secret: Secret,
+    /// The page to return to.
+    place: String,
+    /// How often the provider has refused the scopes.
+    refusals: u8,
+}
+
+fn attempt_of(request: &HttpRequest) -> Option<AttemptCookie> {
     let mut parts = request.cookie(ATTEMPT_COOKIE)?.split('.');
-    Some((Secret::parse(parts.next()?)?, decode_place(parts.next()?)?, parts.next().unwrap_or("0").parse().ok()?))
+    let secret = Secret::parse(parts.next()?)?;
+    let place = decode_place(parts.next()?)?;
+    let refusals = parts.next().unwrap_or("0").parse().ok()?;
+    Some(AttemptCookie { secret, place, refusals })
 }
 
 /// `GET /sign-in/callback?code=CODE&state=STATE`.
 pub(super) async fn return_from_provider(console: &Console<'_>, request: &HttpRequest) -> Result<Answer, Error> {
     let (api, query) = (&console.api, request.query_fields());
-    let begun = attempt_of(request).filter(|(secret, ..)| Attempt::is_state_of(secret, query.get("state")));
-    let (Some(provider), Some((secret, place, refusals))) = (console.provider, begun) else {
+    let begun = attempt_of(request).filter(|cookie| Attempt::is_state_of(&cookie.secret, query.get("state")));
+    let (Some(provider), Some(AttemptCookie { secret, place, refusals })) = (console.provider, begun) else {
         return SignIn::new(console, Some("This sign-in took too long, or was started in another browser."), "/")
             .answer(401);
     };

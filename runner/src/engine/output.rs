@@ -211,12 +211,20 @@ fn print_lines(lines: Vec<String>, log: &mut Log) {
     }
 }
 
-/// Prints the errors and warnings that `log` holds back, and holds back none from now on. Only their places are printed if they can
-/// repeat sensitive values that `log` does not know.
-pub(crate) fn print_held(log: &mut Log, knows_values: bool) {
+/// How much is printed of the errors and warnings that a log holds back.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum HeldText {
+    /// The log knows every sensitive value that they can repeat.
+    Shown,
+    /// Only their places are printed.
+    Omitted,
+}
+
+/// Prints the errors and warnings that `log` holds back, and holds back none from now on.
+pub(crate) fn print_held(log: &mut Log, text: HeldText) {
     for held in log.take_held() {
         let Some(line) = log.filter.apply(&held, log.masker()) else { continue };
-        let shown = if knows_values {
+        let shown = if text == HeldText::Shown {
             render(&line, log.masker())
         } else {
             let place = place_of_error(&line, log.masker()).map_or_else(|| "no file".to_owned(), |place| place.text);
@@ -435,7 +443,7 @@ mod tests {
             renderer.piece(Stream::Out, Piece::Line(text.as_bytes().to_vec()), &mut log);
         }
         log.learn([&Secret::new("made-by-apply".to_owned())]);
-        print_held(&mut log, true);
+        print_held(&mut log, HeldText::Shown);
         log.text("end");
         let shown = log.all();
         assert_eq!(shown, "a.b: Creating...\nError: Bad\n  PASSWORD '(secret)'\nend\n");

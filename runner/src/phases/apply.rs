@@ -20,7 +20,7 @@ use plangate_secrets::{HiddenPlaces, RedactionPolicy, RemoteOutputRule};
 use plangate_signed_approvals::Approvers;
 
 use crate::cloud::{Fetched, Place, Protection, store, store_verified};
-use crate::engine::output::print_held;
+use crate::engine::output::{HeldText, print_held};
 use crate::engine::{Ended, Output, Stopped, abilities};
 use crate::error::{Result, RunnerError};
 use crate::folder::read_plain;
@@ -286,7 +286,7 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
         release_own_lock(context, began_at);
     }
     if let Some(error) = ended.as_ref().ok().and_then(|ended| kept_backend::lost_race(context.order, ended)) {
-        print_held(context.log, true);
+        print_held(context.log, HeldText::Shown);
         publish::restore_head(context, &prepared.folder, former_head);
         return with_unchanged_state(context, order_digest, before.identity, Some(error));
     }
@@ -309,7 +309,8 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
                 && !ended.as_ref().is_ok_and(|ended| ended.state_dumped);
             let bytes = prepared.decrypt(context, state).ok();
             let searched = bytes.as_deref().and_then(|bytes| publisher.search(context, prepared, bytes));
-            print_held(context.log, is_readable && (searched.is_some() || state_after == StateIdentity::None));
+            let knows_values = is_readable && (searched.is_some() || state_after == StateIdentity::None);
+            print_held(context.log, if knows_values { HeldText::Shown } else { HeldText::Omitted });
             // Before the result, because later runs begin as soon as that is known.
             if let Some(bytes) = &bytes {
                 remember_copies(context, prepared, &copies, bytes);
@@ -330,7 +331,7 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
             state_after
         }
         Err(error) => {
-            print_held(context.log, false);
+            print_held(context.log, HeldText::Omitted);
             // A claim without a result quarantines the workspace until a person has checked it.
             let more = failure.map(|failure| format!("; {failure}")).unwrap_or_default();
             let detail = format!("the state cannot be read after the apply: {error}{more}");

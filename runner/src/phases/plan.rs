@@ -20,7 +20,7 @@ use plangate_signed_approvals::Approvers;
 use serde::Deserialize;
 
 use crate::cloud::{Place, Protection, store};
-use crate::engine::output::print_held;
+use crate::engine::output::{HeldText, print_held};
 use crate::engine::{Ended, Output};
 use crate::error::{Result, RunnerError};
 use crate::folder::read_plain;
@@ -336,7 +336,7 @@ fn run_once(
             knows_values = shown.and_then(|json| learn_plan(context, prepared, &json, remote)).is_ok();
         }
     }
-    print_held(context.log, knows_values);
+    print_held(context.log, if knows_values { HeldText::Shown } else { HeldText::Omitted });
     Ok((ended, artifact))
 }
 

@@ -140,7 +140,14 @@ pub(in crate::console) async fn page(visit: &Visit<'_>, id: &WorkspaceId, tab: &
     }
 }
 
-async fn read(visit: &Visit<'_>, id: &str, tab: &'static str) -> Result<(WorkspaceId, Head, DocumentAnswer), Error> {
+/// What every tab of a workspace begins with.
+struct WorkspaceTab {
+    workspace: WorkspaceId,
+    head: Head,
+    answer: DocumentAnswer,
+}
+
+async fn read(visit: &Visit<'_>, id: &str, tab: &'static str) -> Result<WorkspaceTab, Error> {
     let workspace = id.parse().map_err(|_| not_permitted())?;
     let answer = settings::read(visit.api, visit.caller, DocumentKind::Workspace, id).await?;
     let Document { owner, namespace, .. } = &answer.document;
@@ -150,7 +157,7 @@ async fn read(visit: &Visit<'_>, id: &str, tab: &'static str) -> Result<(Workspa
         namespace: inert(namespace),
         tab,
     };
-    Ok((workspace, head, answer))
+    Ok(WorkspaceTab { workspace, head, answer })
 }
 
 /// The people with a grant to approve. The API names them to a reader too, when it refuses an approval.
@@ -162,7 +169,7 @@ async fn approvers(visit: &Visit<'_>, workspace: &WorkspaceId) -> Result<Vec<Str
 
 async fn history(visit: &Visit<'_>, id: &str) -> Result<Answer, Error> {
     let (api, caller) = (visit.api, visit.caller);
-    let (workspace, head, answer) = read(visit, id, "").await?;
+    let WorkspaceTab { workspace, head, answer } = read(visit, id, "").await?;
     let mut documents = [answer.document];
     document_list::add_status(api, caller, &mut documents).await?;
     let filter = Filter { workspace: Some(workspace.clone()), ..Filter::default() };
@@ -211,7 +218,7 @@ async fn history(visit: &Visit<'_>, id: &str) -> Result<Answer, Error> {
 }
 
 async fn outputs(visit: &Visit<'_>, id: &str) -> Result<Answer, Error> {
-    let (workspace, head, _) = read(visit, id, "/outputs").await?;
+    let WorkspaceTab { workspace, head, .. } = read(visit, id, "/outputs").await?;
     let published = if visit.caller.may(Action::ReadOutputs, Some(&workspace)) {
         match outputs::read(visit.api, visit.caller, id).await {
             Ok(answer) => Ok(published(visit, &workspace, answer).await?),
@@ -255,7 +262,7 @@ async fn published(visit: &Visit<'_>, workspace: &WorkspaceId, answer: OutputsAn
 }
 
 async fn settings(visit: &Visit<'_>, id: &str) -> Result<Answer, Error> {
-    let (workspace, head, answer) = read(visit, id, "/settings").await?;
+    let WorkspaceTab { workspace, head, answer } = read(visit, id, "/settings").await?;
     let written = answer.document.spec;
     let mut effective = answer.effective.unwrap_or_default();
     // `state` is required, but has no effect beside `backend`.

@@ -491,7 +491,7 @@ pub(crate) async fn principal_writes(
 ) -> Result<Vec<Write>, Error> {
     let mut writes: Vec<Write> = Vec::new();
     let mut kept = Vec::new();
-    for (key, name, role_id) in identities(new) {
+    for ListedIdentity { key, name, role_id } in identities(new) {
         let current = store.get(&key).await?;
         if let Some(item) = &current {
             let identity: Identity = rows::read(item)?;
@@ -510,7 +510,7 @@ pub(crate) async fn principal_writes(
         writes.push(Write::Put(item));
         kept.push(key);
     }
-    let before = old.into_iter().flat_map(identities).map(|(key, _, _)| key);
+    let before = old.into_iter().flat_map(identities).map(|identity| identity.key);
     for key in before.filter(|key| !kept.contains(key)) {
         if let Some(item) = store.get(&key).await? {
             writes.push(Write::Delete(key, item.version));
@@ -534,17 +534,33 @@ pub(crate) async fn principal_writes(
     Ok(writes)
 }
 
-/// The identities of a principal: the key, the name and, if it has one, the role's id of each.
-fn identities(spec: &PrincipalSpec) -> Vec<(Key, String, Option<String>)> {
-    let iam = |IamMatch { account, role, role_id, session }: &IamMatch| {
-        (identity_key(account, role, session.as_deref()), format!("{account}/{role}"), role_id.clone())
+/// An identity that the document of a principal lists.
+struct ListedIdentity {
+    key: Key,
+    name: String,
+    role_id: Option<String>,
+}
+
+fn identities(spec: &PrincipalSpec) -> Vec<ListedIdentity> {
+    let iam = |IamMatch { account, role, role_id, session }: &IamMatch| ListedIdentity {
+        key: identity_key(account, role, session.as_deref()),
+        name: format!("{account}/{role}"),
+        role_id: role_id.clone(),
     };
-    let slack =
-        |SlackMatch { team, user }: &SlackMatch| (slack_identity_key(team, user), format!("slack:{team}/{user}"), None);
-    let forge =
-        |GitHostMatch { host, user }: &GitHostMatch| (forge_identity_key(host, *user), format!("{user}@{host}"), None);
-    let oidc = |OidcMatch { issuer, subject }: &OidcMatch| {
-        (oidc_identity_key(issuer, subject), format!("{subject}@{issuer}"), None)
+    let slack = |SlackMatch { team, user }: &SlackMatch| ListedIdentity {
+        key: slack_identity_key(team, user),
+        name: format!("slack:{team}/{user}"),
+        role_id: None,
+    };
+    let forge = |GitHostMatch { host, user }: &GitHostMatch| ListedIdentity {
+        key: forge_identity_key(host, *user),
+        name: format!("{user}@{host}"),
+        role_id: None,
+    };
+    let oidc = |OidcMatch { issuer, subject }: &OidcMatch| ListedIdentity {
+        key: oidc_identity_key(issuer, subject),
+        name: format!("{subject}@{issuer}"),
+        role_id: None,
     };
     let mut all: Vec<_> = spec.iam.iter().map(iam).collect();
     all.extend(spec.slack.iter().map(slack));

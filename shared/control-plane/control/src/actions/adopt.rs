@@ -27,6 +27,7 @@ use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{ChainRow, LockRow};
 use crate::waiting::queue::QueueEntry;
 use crate::workspaces::migration::has_leave_freeze;
+use crate::workspaces::only_copy::MigrationSources;
 use crate::workspaces::state_tracker::is_applying;
 
 /// Records that `caller` brings a state into `workspace`, and returns the role under which it can be written.
@@ -47,7 +48,7 @@ pub async fn adopt(
     let idempotent = IdempotentRequest::new(caller.person(), &request.request_id, &(workspace, request), now)?;
     if request.replaces.is_some() && idempotent.first_answer(store).await?.is_none() {
         // A refused request cancels nothing.
-        let (lock, known, row) = migrate::load(store, workspace).await?;
+        let MigrationSources { lock, known, row } = migrate::load(store, workspace).await?;
         let spec = known_workspace(store, workspace).await?;
         after_adoption(store, &spec, &lock, &known.tracker, row.migration, request).await?;
         cancel_open_runs(context, caller, workspace, "the migrated state was replaced").await?;
@@ -63,7 +64,7 @@ pub async fn adopt(
         if idempotent.first_answer(store).await?.is_some() {
             return Ok(Attempt::Done(answer));
         }
-        let (mut lock, mut known, mut row) = migrate::load(store, workspace).await?;
+        let MigrationSources { mut lock, mut known, mut row } = migrate::load(store, workspace).await?;
         row.migration = after_adoption(store, &spec, &lock, &known.tracker, row.migration, request).await?;
         // A state that was reconciled by hand is the one that the last run has seen.
         if !request.by_hand || known.tracker.seen_digest().is_none() {

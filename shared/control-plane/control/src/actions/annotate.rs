@@ -67,19 +67,11 @@ async fn stored_note(store: &dyn Store, run: &RunId, seq: &str) -> Result<Annota
     let invalid = || Error::from(StoreError::Corrupt(format!("stored note of {run}")));
     let seq = seq.parse().map_err(|_| invalid())?;
     let events = store.events(&Chain::Run(run.clone()), seq, 1).await?;
-    let (event, note, corrects) = events.first().and_then(note_in).ok_or_else(invalid)?;
-    let AuditEvent { seq, actor, at, .. } = event;
-    Ok(AnnotationView { seq, by: actor, at, note, corrects })
+    events.first().and_then(note_in).ok_or_else(invalid)
 }
 
-/// An event and its note, if it has one.
-fn note_in(stored: &StoredEvent) -> Option<(AuditEvent, String, Option<u64>)> {
+fn note_in(stored: &StoredEvent) -> Option<AnnotationView> {
     let event: AuditEvent = untrusted::parse("audit event", stored.bytes.as_bytes(), EVENT_LIMIT).ok()?;
-    match &event.what {
-        EventKind::RunAnnotated { note, corrects } => {
-            let (note, corrects) = (note.clone(), *corrects);
-            Some((event, note, corrects))
-        }
-        _ => None,
-    }
+    let EventKind::RunAnnotated { note, corrects } = event.what else { return None };
+    Some(AnnotationView { seq: event.seq, by: event.actor, at: event.at, note, corrects })
 }

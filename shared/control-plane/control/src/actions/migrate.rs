@@ -18,15 +18,15 @@ use crate::ports::store::Store;
 use crate::runs::open_runs;
 use crate::table::requests::IdempotentRequest;
 use crate::table::retry::{Attempt, commit};
-use crate::table::rows::{ChainRow, LockRow};
+use crate::table::rows::ChainRow;
 use crate::workspaces::migration::MigrationRow;
-use crate::workspaces::state_tracker::StateTrackerRow;
+use crate::workspaces::only_copy::MigrationSources;
 
 /// Returns the migration of a workspace.
 pub async fn read(store: &dyn Store, caller: &Caller, workspace: &WorkspaceId) -> Result<MigrationAnswer, Error> {
     caller.require(Action::Read, Some(workspace))?;
     let spec = known_workspace(store, workspace).await?;
-    let (_, known, mut row) = MigrationRow::load_with_sources(store, workspace).await?;
+    let MigrationSources { known, mut row, .. } = MigrationRow::load_with_sources(store, workspace).await?;
     let only_copy = Some(row.holds_only_copy(store, &known.tracker).await?);
     show_beside(&spec, &mut row.migration);
     let tracker = &known.tracker;
@@ -53,7 +53,7 @@ pub async fn record(
     let idempotent = IdempotentRequest::new(caller.person(), &request.request_id, &(workspace, request), now)?;
 
     let migration = commit(store, workspace.as_str(), async || {
-        let (mut lock, mut known, mut row) = load(store, workspace).await?;
+        let MigrationSources { mut lock, mut known, mut row } = load(store, workspace).await?;
         if idempotent.first_answer(store).await?.is_some() {
             return Ok(Attempt::Done(row.migration));
         }
@@ -111,14 +111,11 @@ pub(super) fn require_sealed_state(spec: &WorkspaceSpec, reason: ErrorCode) -> R
 }
 
 /// Reads the migration with the items that it can be derived from.
-pub(super) async fn load(
-    store: &dyn Store,
-    workspace: &WorkspaceId,
-) -> Result<(LockRow, StateTrackerRow, MigrationRow), Error> {
+pub(super) async fn load(store: &dyn Store, workspace: &WorkspaceId) -> Result<MigrationSources, Error> {
     let spec = known_workspace(store, workspace).await?;
-    let (lock, known, mut row) = MigrationRow::load_with_sources(store, workspace).await?;
-    show_beside(&spec, &mut row.migration);
-    Ok((lock, known, row))
+    let mut sources = MigrationRow::load_with_sources(store, workspace).await?;
+    show_beside(&spec, &mut sources.row.migration);
+    Ok(sources)
 }
 
 /// The setting is the record of this status, so it is never stored.

@@ -294,33 +294,7 @@ pub(crate) async fn propose_as(
             writes.push(unlock::accept(context, request, run).await?);
         }
         let mut proposer = proposer.clone();
-        let mut provenance = match channel {
-            Channel::PullRequest { provenance, .. } => provenance.clone(),
-            Channel::Api { .. } | Channel::Console { .. } => Provenance::default(),
-        };
-        let first = repeated(store, request).await?;
-        provenance.rollback = request.rollback || first.as_ref().is_some_and(Run::is_rollback);
-        // A rollback to a run that undid drift has another aim, and a mark of its own.
-        let undoes_drift = request.undo_drift || !request.rollback && first.as_ref().is_some_and(Run::undoes_drift);
-        if request.urgent.is_some() || undoes_drift {
-            (provenance.urgent, provenance.undoes_drift) = (request.urgent.clone(), undoes_drift);
-        }
-        if request.cancel_waiting {
-            provenance.cancels_waiting = true;
-        }
-        if request.make_current {
-            require_no_changes(request, first.as_ref())?;
-            provenance.makes_current = true;
-        }
-        // In a pull request, the forge names the people behind a plan.
-        if !matches!(channel, Channel::PullRequest { .. })
-            && let Some(first) = first
-        {
-            provenance.differs_from = Box::pin(older_files::differing_branch(store, request, &first)).await?;
-            let is_reviewed = request.rollback && is_reviewed_merge(store, &first).await?;
-            inherit_proposers(&mut proposer, &first, request.rollback, is_reviewed);
-            provenance.repeats = Some(RepeatedRun { reviewed: is_reviewed, ..RepeatedRun::of(&first) });
-        }
+        let provenance = provenance_of(store, channel, request, &mut proposer).await?;
         let is_recorded = provenance != Provenance::default();
         let proposal = Proposal {
             workspace: &request.workspace,
@@ -348,6 +322,43 @@ pub(crate) async fn propose_as(
     // A repeated request starts the execution again, because the first start may have been lost.
     start(workflow, &proposed).await;
     Ok(proposed)
+}
+
+/// A repetition also adds the people behind its first run to `proposer`.
+async fn provenance_of(
+    store: &dyn Store,
+    channel: Channel<'_>,
+    request: &ProposeRequest,
+    proposer: &mut Proposer,
+) -> Result<Provenance, Error> {
+    let mut provenance = match channel {
+        Channel::PullRequest { provenance, .. } => provenance.clone(),
+        Channel::Api { .. } | Channel::Console { .. } => Provenance::default(),
+    };
+    let first = repeated(store, request).await?;
+    provenance.rollback = request.rollback || first.as_ref().is_some_and(Run::is_rollback);
+    // A rollback to a run that undid drift has another aim, and a mark of its own.
+    let undoes_drift = request.undo_drift || !request.rollback && first.as_ref().is_some_and(Run::undoes_drift);
+    if request.urgent.is_some() || undoes_drift {
+        (provenance.urgent, provenance.undoes_drift) = (request.urgent.clone(), undoes_drift);
+    }
+    if request.cancel_waiting {
+        provenance.cancels_waiting = true;
+    }
+    if request.make_current {
+        require_no_changes(request, first.as_ref())?;
+        provenance.makes_current = true;
+    }
+    // In a pull request, the forge names the people behind a plan.
+    if !matches!(channel, Channel::PullRequest { .. })
+        && let Some(first) = first
+    {
+        provenance.differs_from = Box::pin(older_files::differing_branch(store, request, &first)).await?;
+        let is_reviewed = request.rollback && is_reviewed_merge(store, &first).await?;
+        inherit_proposers(proposer, &first, request.rollback, is_reviewed);
+        provenance.repeats = Some(RepeatedRun { reviewed: is_reviewed, ..RepeatedRun::of(&first) });
+    }
+    Ok(provenance)
 }
 
 /// Whether `run` is a pipeline's plan without changes, of a pull request that was reviewed and merged.

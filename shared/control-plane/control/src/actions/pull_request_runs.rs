@@ -48,16 +48,15 @@ pub async fn plan_only(
     basis: &Basis,
     request: &RequestId,
 ) -> Result<Run, Error> {
-    propose_bundle_of(
-        context,
-        bucket,
-        caller,
-        basis,
-        (Kind::PlanOnly, request, &[]),
-        caller.to_proposer(),
-        (Provenance::default(), None),
-    )
-    .await
+    let proposal = BundleProposal {
+        kind: Kind::PlanOnly,
+        request,
+        after: &[],
+        proposer: caller.to_proposer(),
+        provenance: Provenance::default(),
+        merged_plan: None,
+    };
+    propose_bundle_of(context, bucket, caller, basis, proposal).await
 }
 
 /// What a run of a pull request plans: a bundle that the pipeline has uploaded.
@@ -136,16 +135,25 @@ pub async fn apply(
     changed_by.sort();
     changed_by.dedup();
     let proposer = Proposer { unknown_person: request.has_unknown_person, changed_by, ..caller.to_proposer() };
-    propose_bundle_of(
-        context,
-        bucket,
-        caller,
-        &request.basis,
-        (Kind::Applicable, &request.request, &request.after),
+    let proposal = BundleProposal {
+        kind: Kind::Applicable,
+        request: &request.request,
+        after: &request.after,
         proposer,
-        (request.provenance.clone(), request.merged_plan.as_ref()),
-    )
-    .await
+        provenance: request.provenance.clone(),
+        merged_plan: request.merged_plan.as_ref(),
+    };
+    propose_bundle_of(context, bucket, caller, &request.basis, proposal).await
+}
+
+/// What a run of a pull request has besides its [`Basis`].
+struct BundleProposal<'a> {
+    kind: Kind,
+    request: &'a RequestId,
+    after: &'a [RunId],
+    proposer: Proposer,
+    provenance: Provenance,
+    merged_plan: Option<&'a MergedPlan>,
 }
 
 /// Proposes a run on this basis.
@@ -154,10 +162,9 @@ async fn propose_bundle_of(
     bucket: &str,
     caller: &Caller,
     basis: &Basis,
-    (kind, request, after): (Kind, &RequestId, &[RunId]),
-    proposer: Proposer,
-    (mut provenance, merged_plan): (Provenance, Option<&MergedPlan>),
+    proposal: BundleProposal<'_>,
 ) -> Result<Run, Error> {
+    let BundleProposal { kind, request, after, proposer, mut provenance, merged_plan } = proposal;
     permit(caller, &basis.workspace, &basis.options)?;
     if caller.is_bot() && !caller.proposes_own_merge(&basis.workspace) {
         let message = format!("`{}` is a bot, and only people can propose runs in a pull request", caller.person());
@@ -294,9 +301,15 @@ pub async fn remove_state_lock(
         purpose: asked_in.map(|url| Purpose { pull_request: Some(url), ..Purpose::default() }),
         derived_from: None,
     };
-    let (proposer, provenance) = (caller.to_proposer(), Provenance::default());
-    propose_bundle_of(context, bucket, caller, &basis, (Kind::Applicable, request, &[]), proposer, (provenance, None))
-        .await
+    let proposal = BundleProposal {
+        kind: Kind::Applicable,
+        request,
+        after: &[],
+        proposer: caller.to_proposer(),
+        provenance: Provenance::default(),
+        merged_plan: None,
+    };
+    propose_bundle_of(context, bucket, caller, &basis, proposal).await
 }
 
 /// Cancels a run that a new push or the end of its pull request has replaced. A run whose apply has begun, or that has ended, stays as it is.

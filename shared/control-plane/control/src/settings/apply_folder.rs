@@ -35,7 +35,7 @@ use crate::table::rows;
 
 use batch::Batch;
 use draft::Draft;
-use folder::{DraftChange, Drafted, Folder};
+use folder::{DraftChange, Drafted, Folder, Unaccepted};
 
 /// The most bytes of former documents in an answer. The answer of a Lambda function can have 6 MB.
 const FORMER_BYTES: usize = 3_000_000;
@@ -79,12 +79,12 @@ impl Folder<'_> {
         RevisionRow::load(&draft).await?;
         let managed = source_documents::of(&draft, &self.source).await?;
         let names = in_order(&self.documents.keys().cloned().collect(), &managed);
-        let Drafted { mut changes, unchanged, left } = self.draft(&draft, names, false).await?;
+        let Drafted { mut changes, unchanged, left } = self.draft(&draft, names, Unaccepted::Leave).await?;
 
         // What a person must accept, and what is only possible afterwards, becomes one change.
         let accepted = Draft::of(&draft);
         let names = left.into_iter().map(|(name, _)| name).collect();
-        let Drafted { changes: waiting, left, .. } = self.draft(&accepted, names, true).await?;
+        let Drafted { changes: waiting, left, .. } = self.draft(&accepted, names, Unaccepted::Write).await?;
         changes.extend(waiting);
 
         let mut answer = ConfigurationAnswer { unchanged, ..ConfigurationAnswer::default() };

@@ -7,7 +7,7 @@ use crate::access::Caller;
 use crate::context::StepContext;
 use crate::documents;
 use crate::error::Error;
-use crate::settings::configure::{cancel_runs, write};
+use crate::settings::configure::{WriteMode, cancel_runs, write};
 use crate::settings::document_write::{ConfigurationRules, DocumentWrite, Outcome, Writer};
 use crate::settings::pending_changes::hold_one;
 use crate::settings::{new_bots, revocation};
@@ -58,7 +58,8 @@ async fn write_or_hold(
     validate_only: bool,
     idempotent: &IdempotentRequest,
 ) -> Result<Outcome, Error> {
-    let outcome = write(context, rules, Writer::Caller(caller), wanted, validate_only, Some(idempotent)).await?;
+    let mode = WriteMode::new(validate_only);
+    let outcome = write(context, rules, Writer::Caller(caller), wanted, mode, Some(idempotent)).await?;
     outcome.end_runs(context, &wanted.id).await;
     if outcome.waits && !validate_only {
         let Some((first, written)) = revocation::write_first(context, rules, caller, wanted).await? else {
@@ -66,7 +67,7 @@ async fn write_or_hold(
         };
         let rest =
             DocumentWrite { etag: first.content.and(written.document).map(|document| document.etag), ..wanted.clone() };
-        let outcome = write(context, rules, Writer::Caller(caller), &rest, true, None).await?;
+        let outcome = write(context, rules, Writer::Caller(caller), &rest, WriteMode::ValidateOnly, None).await?;
         return hold_one(context, rules, caller, rest, outcome).await;
     }
     Ok(outcome)

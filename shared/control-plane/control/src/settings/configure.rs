@@ -53,11 +53,23 @@ pub async fn put(
     let idempotent = IdempotentRequest::new(caller.person(), &request.request_id, &(kind, id, request), context.now)?;
     let (rules, wanted) = (ConfigurationRules::default(), DocumentWrite::put(kind, id, request));
     let by = Writer::Caller(caller);
-    let outcome = write(context, &rules, by, &wanted, request.validate_only, Some(&idempotent)).await?;
+    let outcome = write(context, &rules, by, &wanted, WriteMode::new(request.validate_only), Some(&idempotent)).await?;
     outcome.end_runs(context, id).await;
     let document =
         outcome.document.ok_or_else(|| Refusal::new(ErrorCode::Internal, "the configuration document is missing"))?;
     Ok((document, outcome.committed))
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum WriteMode {
+    Commit,
+    ValidateOnly,
+}
+
+impl WriteMode {
+    pub(crate) fn new(validate_only: bool) -> Self {
+        if validate_only { Self::ValidateOnly } else { Self::Commit }
+    }
 }
 
 /// Writes or deletes a document. Every change of the configuration goes through this function, except [`transfer`].
@@ -70,10 +82,10 @@ pub(crate) async fn write(
     rules: &ConfigurationRules,
     writer: Writer<'_>,
     wanted: &DocumentWrite,
-    validate_only: bool,
+    mode: WriteMode,
     idempotent: Option<&IdempotentRequest>,
 ) -> Result<Outcome, Error> {
-    let attempt = async || attempt(context, rules, writer, wanted, validate_only, idempotent).await;
+    let attempt = async || attempt(context, rules, writer, wanted, mode, idempotent).await;
     match (commit(context.store, &wanted.id, attempt).await, idempotent) {
         (Err(Error::Refused(refusal)), Some(idempotent)) => {
             Ok(written_before(answered_meanwhile(context.store, idempotent, refusal).await?))
@@ -87,10 +99,11 @@ async fn attempt(
     rules: &ConfigurationRules,
     writer: Writer<'_>,
     wanted: &DocumentWrite,
-    validate_only: bool,
+    mode: WriteMode,
     idempotent: Option<&IdempotentRequest>,
 ) -> Result<Attempt<Outcome>, Error> {
     let StepContext { store, now, .. } = *context;
+    let validate_only = mode == WriteMode::ValidateOnly;
     // The revision is read first: if a document changes that is read after it, the transaction fails.
     let mut revision = RevisionRow::load(store).await?;
     if let Some(idempotent) = idempotent

@@ -49,62 +49,72 @@ pub async fn hold(
     on_behalf_of: Option<&Person>,
     writes: Vec<(DocumentWrite, Vec<Effect>)>,
 ) -> Result<ChangeView, Error> {
-    let StepContext { store, now, .. } = *context;
+    let store = context.store;
     let on_behalf_of = person_behind(store, rules, caller, on_behalf_of).await?;
     let id = id_of(&writes)?;
-    commit(store, id.as_str(), async || {
-        let documents = with_present_content(store, &writes).await?;
-        let open: Vec<ChangeRow> =
-            ChangeRow::all(store).await?.into_iter().filter(|row| row.change.is_open()).collect();
-        if let Some(row) = open.iter().find(|row| row.change.id == id && now < row.change.until)
-            && (row.change.status == ChangeStatus::Accepted || row.documents(store).await? == documents)
-        {
-            return Ok(Attempt::Done(view_of(store, row, &documents).await?));
+    commit(store, id.as_str(), async || attempt_hold(context, rules, caller, on_behalf_of.as_ref(), &id, &writes).await)
+        .await
+}
+
+async fn attempt_hold(
+    context: &StepContext<'_>,
+    rules: &ConfigurationRules,
+    caller: &Caller,
+    on_behalf_of: Option<&Person>,
+    id: &ChangeId,
+    writes: &[(DocumentWrite, Vec<Effect>)],
+) -> Result<Attempt<ChangeView>, Error> {
+    let StepContext { store, now, .. } = *context;
+    let documents = with_present_content(store, writes).await?;
+    let open: Vec<ChangeRow> = ChangeRow::all(store).await?.into_iter().filter(|row| row.change.is_open()).collect();
+    if let Some(row) = open.iter().find(|row| row.change.id == *id && now < row.change.until)
+        && (row.change.status == ChangeStatus::Accepted || row.documents(store).await? == documents)
+    {
+        return Ok(Attempt::Done(view_of(store, row, &documents).await?));
+    }
+    if open.len() >= MOST_WAITING {
+        let message = format!(
+            "{MOST_WAITING} configuration changes are already waiting for a second administrator; accept or reject some of them"
+        );
+        return Err(Refusal::new(ErrorCode::LimitReached, message).into());
+    }
+    let former = ChangeRow::find(store, id).await?;
+    let mut chain = ChainRow::load(store, Chain::Gate).await?;
+    let change = Change {
+        id: id.clone(),
+        status: ChangeStatus::Waiting,
+        by: caller.actor().clone(),
+        bot: caller.is_bot(),
+        on_behalf_of: on_behalf_of.cloned(),
+        at: now,
+        until: now.plus_seconds(LIFE),
+        alone_at: alone_at(store, rules, caller, on_behalf_of, &documents, now).await?,
+        digest: Digest::of(b""),
+        round: String::new(),
+        parts: 0,
+        decided_by: None,
+        reason: None,
+    };
+    let (row, mut writes) = ChangeRow::new(change, former.as_ref(), &documents)?;
+    writes.push(row.put()?);
+    let mut replacements = Vec::new();
+    for mut replaced in open.into_iter().filter(|row| row.change.id != *id) {
+        if replacements.len() == REPLACED_TOGETHER {
+            replacements.extend(chain.writes()?);
+            return Ok(Attempt::WriteAndRepeat(replacements));
         }
-        if open.len() >= MOST_WAITING {
-            let message =
-                format!("{MOST_WAITING} configuration changes are already waiting for a second administrator; accept or reject some of them");
-            return Err(Refusal::new(ErrorCode::LimitReached, message).into());
+        if replaced.is_replaced_by(store, caller.person(), &documents).await? {
+            let reason = format!("its author replaced the change with {id}");
+            chain.append(now, caller.actor(), replaced.change.dropped(&reason))?;
+            (replaced.change.status, replaced.change.reason) = (ChangeStatus::Lapsed, Some(reason));
+            replacements.push(replaced.put()?);
         }
-        let former = ChangeRow::find(store, &id).await?;
-        let mut chain = ChainRow::load(store, Chain::Gate).await?;
-        let change = Change {
-            id: id.clone(),
-            status: ChangeStatus::Waiting,
-            by: caller.actor().clone(),
-            bot: caller.is_bot(),
-            on_behalf_of: on_behalf_of.clone(),
-            at: now,
-            until: now.plus_seconds(LIFE),
-            alone_at: alone_at(store, rules, caller, on_behalf_of.as_ref(), &documents, now).await?,
-            digest: Digest::of(b""),
-            round: String::new(),
-            parts: 0,
-            decided_by: None,
-            reason: None,
-        };
-        let (row, mut writes) = ChangeRow::new(change, former.as_ref(), &documents)?;
-        writes.push(row.put()?);
-        let mut replacements = Vec::new();
-        for mut replaced in open.into_iter().filter(|row| row.change.id != id) {
-            if replacements.len() == REPLACED_TOGETHER {
-                replacements.extend(chain.writes()?);
-                return Ok(Attempt::WriteAndRepeat(replacements));
-            }
-            if replaced.is_replaced_by(store, caller.person(), &documents).await? {
-                let reason = format!("its author replaced the change with {id}");
-                chain.append(now, caller.actor(), replaced.change.dropped(&reason))?;
-                (replaced.change.status, replaced.change.reason) = (ChangeStatus::Lapsed, Some(reason));
-                replacements.push(replaced.put()?);
-            }
-        }
-        writes.extend(replacements);
-        let person = on_behalf_of.clone();
-        chain.append(now, caller.actor(), held(&id, &documents, person))?;
-        writes.extend(chain.writes()?);
-        Ok(Attempt::Write(writes, view(&row.change, &documents, None)))
-    })
-    .await
+    }
+    writes.extend(replacements);
+    let person = on_behalf_of.cloned();
+    chain.append(now, caller.actor(), held(id, &documents, person))?;
+    writes.extend(chain.writes()?);
+    Ok(Attempt::Write(writes, view(&row.change, &documents, None)))
 }
 
 /// Stores the change of one document that `write` did not write, because a second person must accept it.

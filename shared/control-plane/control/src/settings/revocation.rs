@@ -18,7 +18,7 @@ use crate::documents;
 use crate::error::Error;
 use crate::ports::store::{MOST_KEYS, Store};
 use crate::settings::administrators::Administrators;
-use crate::settings::configure;
+use crate::settings::configure::{self, WriteMode};
 use crate::settings::document_write::{ConfigurationRules, Content, DocumentWrite, Outcome, Writer};
 use crate::settings::grant_warnings::KnownPeople;
 use crate::table::keys::run_key;
@@ -60,7 +60,7 @@ pub(crate) async fn write_first(
         Some(Common::Nothing) => None,
     };
     let write = DocumentWrite { content, ..wanted.clone() };
-    match configure::write(context, rules, Writer::Caller(caller), &write, false, None).await {
+    match configure::write(context, rules, Writer::Caller(caller), &write, WriteMode::Commit, None).await {
         Ok(outcome) => Ok(outcome.committed.then_some((write, outcome))),
         Err(Error::Refused(_)) => Ok(None),
         Err(error) => Err(error),

@@ -11,7 +11,7 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, ApplyRecord, Run};
 
 use self::conditions::{Checked, Passed, policy_of};
-use self::work_order::{ApplyFiles, apply_order, approved_digests, put_signed};
+use self::work_order::{ApplyFiles, Signing, apply_order, approved_digests, put_signed};
 use crate::approvals::signed_approvals;
 use crate::context::StepContext;
 use crate::error::Error;
@@ -71,8 +71,8 @@ pub async fn authorize(
 
     // Only after the commit, so that no runner gets an order that the table does not have.
     match authorized {
-        Authorized::Ordered(run, files) => put_signed(objects, signer, &run, &files, false).await,
-        Authorized::OrderedBefore(run, files) => put_signed(objects, signer, &run, &files, true).await,
+        Authorized::Ordered(run, files) => put_signed(objects, signer, &run, &files, Signing::First).await,
+        Authorized::OrderedBefore(run, files) => put_signed(objects, signer, &run, &files, Signing::Repeated).await,
         Authorized::Waits => Err(Error::Frozen),
         Authorized::Ended(status) => Err(Error::Ended { status }),
     }

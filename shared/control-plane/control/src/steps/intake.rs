@@ -35,63 +35,63 @@ use crate::workspaces::state_tracker::{ComparedState, PlanEnd, compare_state};
 /// # Errors
 /// `Ended` if the plan failed, `NoReceipt` if its task has left no receipt, or AWS does not answer.
 pub async fn intake(context: &StepContext<'_>, run: &RunId, longest_expiry: u32) -> Result<(), Error> {
+    let failed = commit(context.store, run.as_str(), async || attempt(context, run, longest_expiry).await).await?;
+    if failed { Err(Error::Ended { status: Status::Failed }) } else { Ok(()) }
+}
+
+/// The answer is whether the run has failed.
+async fn attempt(context: &StepContext<'_>, run: &RunId, longest_expiry: u32) -> Result<Attempt<bool>, Error> {
     let StepContext { store, objects, now, .. } = *context;
     let actor = Actor::gate("intake");
-    let failed = commit(store, run.as_str(), async || {
-        let (store, mut row) = PrefetchedStore::load_run(store, run).await?;
-        match row.run.status {
-            // The run was canceled. `conclude` ends it once its task has stopped.
-            Status::Planning if row.run.cancel.is_some() => return Err(Error::not_ready(row.run.status)),
-            // Its receipt was taken before the merge. Taking it again would prolong the plan's life.
-            Status::Planning if row.run.has_merged_plan() => return Err(Error::not_ready(row.run.status)),
-            Status::Planning => {}
-            Status::Evaluating => return Ok(Attempt::Done(false)),
-            status => return Err(Error::not_ready(status)),
-        }
-        let key = receipt_key(&row.run.workspace, run, Phase::Plan);
-        // `conclude` ends the run, once its task has stopped.
-        let receipt = objects.get(&key, None, RECEIPT_LIMIT as u64).await?.ok_or(Error::NoReceipt)?;
-        store.prefetch(&[state_tracker_key(&row.run.workspace), lock_key(&row.run.workspace)]).await?;
-        let (mut plan, token, unsaved) = match plan_of(&row.run, &receipt, longest_expiry, now) {
-            Ok(plan) => plan,
-            Err(failure) => {
-                let (failed_plan, state) = evidence(&row.run, &receipt).unzip();
-                row.run.failed_plan = failed_plan.map(Box::new);
-                let mut compared = match state.flatten() {
-                    Some(state) => {
-                        compare_state(&store, &mut row.run, state, PlanEnd::Failed(failure.cause), now).await?
-                    }
-                    None => ComparedState::default(),
-                };
-                let termination = failed_with(compared.failure.take().unwrap_or(failure), compared, &actor);
-                return Ok(terminate(&store, row, termination, context).await?.map(|_| true));
-            }
-        };
-        outputs::mark_changed(&store, &row.run.workspace, &mut plan.reads).await?;
-        row.run.plan = Some(plan.clone());
-        if let Some(token) = token {
-            apply_warnings::add_token(&mut row.run, &token);
-        }
-        let end = PlanEnd::Planned(unsaved);
-        let mut compared = compare_state(&store, &mut row.run, plan.state.clone(), end, now).await?;
-        let event = EventKind::PlanReceived { plan: Box::new(plan) };
-        if let Some(failure) = compared.failure.take() {
-            let termination = Termination { events: vec![event], ..failed_with(failure, compared, &actor) };
+    let (store, mut row) = PrefetchedStore::load_run(store, run).await?;
+    match row.run.status {
+        // The run was canceled. `conclude` ends it once its task has stopped.
+        Status::Planning if row.run.cancel.is_some() => return Err(Error::not_ready(row.run.status)),
+        // Its receipt was taken before the merge. Taking it again would prolong the plan's life.
+        Status::Planning if row.run.has_merged_plan() => return Err(Error::not_ready(row.run.status)),
+        Status::Planning => {}
+        Status::Evaluating => return Ok(Attempt::Done(false)),
+        status => return Err(Error::not_ready(status)),
+    }
+    let key = receipt_key(&row.run.workspace, run, Phase::Plan);
+    // `conclude` ends the run, once its task has stopped.
+    let receipt = objects.get(&key, None, RECEIPT_LIMIT as u64).await?.ok_or(Error::NoReceipt)?;
+    store.prefetch(&[state_tracker_key(&row.run.workspace), lock_key(&row.run.workspace)]).await?;
+    let ReceivedPlan { mut plan, token, unsaved } = match plan_of(&row.run, &receipt, longest_expiry, now) {
+        Ok(plan) => plan,
+        Err(failure) => {
+            let (failed_plan, state) = evidence(&row.run, &receipt).unzip();
+            row.run.failed_plan = failed_plan.map(Box::new);
+            let mut compared = match state.flatten() {
+                Some(state) => compare_state(&store, &mut row.run, state, PlanEnd::Failed(failure.cause), now).await?,
+                None => ComparedState::default(),
+            };
+            let termination = failed_with(compared.failure.take().unwrap_or(failure), compared, &actor);
             return Ok(terminate(&store, row, termination, context).await?.map(|_| true));
         }
+    };
+    outputs::mark_changed(&store, &row.run.workspace, &mut plan.reads).await?;
+    row.run.plan = Some(plan.clone());
+    if let Some(token) = token {
+        apply_warnings::add_token(&mut row.run, &token);
+    }
+    let end = PlanEnd::Planned(unsaved);
+    let mut compared = compare_state(&store, &mut row.run, plan.state.clone(), end, now).await?;
+    let event = EventKind::PlanReceived { plan: Box::new(plan) };
+    if let Some(failure) = compared.failure.take() {
+        let termination = Termination { events: vec![event], ..failed_with(failure, compared, &actor) };
+        return Ok(terminate(&store, row, termination, context).await?.map(|_| true));
+    }
 
-        row.run.step(Status::Evaluating, now)?;
-        let mut writes = row.put_with_event(&store, now, &actor, event).await?;
-        writes.extend(compared.write);
-        if let Some(event) = compared.event {
-            let mut ledger = ChainRow::of_workspace(&store, &row.run.workspace).await?;
-            ledger.append(now, &actor, event)?;
-            writes.extend(ledger.writes()?);
-        }
-        Ok(Attempt::Write(writes, false))
-    })
-    .await?;
-    if failed { Err(Error::Ended { status: Status::Failed }) } else { Ok(()) }
+    row.run.step(Status::Evaluating, now)?;
+    let mut writes = row.put_with_event(&store, now, &actor, event).await?;
+    writes.extend(compared.write);
+    if let Some(event) = compared.event {
+        let mut ledger = ChainRow::of_workspace(&store, &row.run.workspace).await?;
+        ledger.append(now, &actor, event)?;
+        writes.extend(ledger.writes()?);
+    }
+    Ok(Attempt::Write(writes, false))
 }
 
 /// The end of a failed run, with what its state has shown.
@@ -100,13 +100,15 @@ fn failed_with(failure: PhaseFailure, compared: ComparedState, actor: &Actor) ->
     Termination { writes, ledger_event: compared.event.map(Box::new), ..Termination::failed(failure, actor.clone()) }
 }
 
-/// The plan that the receipt describes, its first token to expire and its check of an unsaved state, or why the plan failed.
-fn plan_of(
-    run: &Run,
-    object: &Object,
-    longest_expiry: u32,
-    now: Timestamp,
-) -> Result<(PlanRecord, Option<ShortLivedToken>, Option<UnsavedStateCheck>), PhaseFailure> {
+struct ReceivedPlan {
+    plan: PlanRecord,
+    /// The first token of the plan to expire.
+    token: Option<ShortLivedToken>,
+    unsaved: Option<UnsavedStateCheck>,
+}
+
+/// The plan that the receipt describes, or why the plan failed.
+fn plan_of(run: &Run, object: &Object, longest_expiry: u32, now: Timestamp) -> Result<ReceivedPlan, PhaseFailure> {
     let receipt = Receipt::parse_untrusted(&object.bytes)
         .map_err(|error| failure(FailureReason::ReceiptInvalid, error.to_string()))?;
     let (receipt, planned) = verify_plan(run, receipt)?;
@@ -150,7 +152,7 @@ fn plan_of(
         refresh_skipped: planned.refresh_skipped,
         state_resources: planned.state_resources,
     };
-    Ok((plan, planned.token, planned.unsaved))
+    Ok(ReceivedPlan { plan, token: planned.token, unsaved: planned.unsaved })
 }
 
 /// What a valid receipt tells of a plan that failed (`R5`), and the state that it has found.

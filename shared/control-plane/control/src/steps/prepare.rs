@@ -35,64 +35,65 @@ const PLAN_ORDER_SECONDS: u32 = 2 * 3600;
 /// `AlreadyPlanned` if a merge has proposed it with the plan of its pull request. Otherwise the
 /// workspace is corrupt, or AWS does not answer.
 pub async fn prepare(context: &StepContext<'_>, run: &RunId) -> Result<TaskParameters, Error> {
-    let StepContext { store, objects, now, .. } = *context;
-    let (ordered, policy) = commit(store, run.as_str(), async || {
-        let (store, mut row) = PrefetchedStore::load_run(store, run).await?;
-        match row.run.status {
-            // The run was canceled.
-            Status::Planning if row.run.cancel.is_some() => return Err(Error::not_ready(row.run.status)),
-            Status::Planning if row.run.has_merged_plan() => return Err(Error::AlreadyPlanned),
-            Status::Planning => {}
-            // The token of a waiting run was used outside plangate. The run waits again.
-            Status::Proposed | Status::Queued => return Err(Error::NotAdmitted),
-            status => return Err(Error::not_ready(status)),
-        }
-        let workspace = row.run.workspace.clone();
-        let document = config_key(DocumentKind::Workspace, workspace.as_str());
-        store.prefetch(&[lock_key(&workspace), state_tracker_key(&workspace), document]).await?;
-        let lock = LockRow::load(&store, &workspace).await?;
-        if !row.run.is_preview() && !lock.lock.held_by(run, row.run.fence) {
-            return Err(Error::NotReady { status: row.run.status });
-        }
-        if row.run.plan_order.is_some()
-            && let Some(pinned) = &row.run.pinned
-        {
-            let policy = documents::pinned_policy(&store, &pinned.policy).await?;
-            return Ok(Attempt::Done((row.run, policy)));
-        }
-        let (etag, spec) = documents::workspace(&store, &workspace).await?;
-        // The global freeze is read after the lock.
-        store.prefetch(&[global_freeze_key(), config_key(DocumentKind::Policy, spec.policy.as_str())]).await?;
-        if active_freeze(&store, &lock).await?.is_some() {
-            return Err(Error::Frozen);
-        }
-        let policy = documents::stored_policy(&store, &spec.policy).await?;
-        if row.run.keeps_hours() && apply_hours::are_over(&policy, now)? {
-            return Err(Error::Frozen);
-        }
-        let (digest, pin_policy) = documents::pin_policy(&store, &policy).await?;
-        let pinned = PinnedWorkspace { etag: etag.clone(), spec: spec.into(), policy: digest };
-        row.run.updated_at = now;
-        row.run.sources = outputs::offers(&store, objects, &workspace, &pinned.spec).await?;
-        // The plan reads the state after this, so `intake` compares it with what is recorded now.
-        let tracker = StateTrackerRow::load(&store, &workspace).await?.tracker;
-        row.run.state_revision = Some(tracker.revision);
-        row.run.recorded_state = tracker.expected().map(|expected| Box::new(expected.state.clone()));
-        row.run.unsaved_state = unsaved_to_check(&store, &tracker).await?.map(Box::new);
-        let order = Digest::of(&plan_order(context, &row.run, &pinned, &policy, now).await?);
-        let roles = Roles { plan: pinned.spec.plan_role.clone(), apply: pinned.spec.apply_role.clone() };
-        row.run.pinned = Some(pinned);
-        row.run.plan_order = Some(order);
-        row.run.plan_ordered_at = Some(now);
-        row.token = None;
-        let event = EventKind::PlanOrdered { order, workspace_etag: etag, roles };
-        let mut writes = row.put_with_event(&store, now, &Actor::gate("prepare"), event).await?;
-        writes.push(lock.check());
-        writes.extend(pin_policy);
-        Ok(Attempt::Write(writes, (row.run, policy)))
-    })
-    .await?;
+    let (ordered, policy) = commit(context.store, run.as_str(), async || attempt(context, run).await).await?;
     put_plan_order(context, &ordered, &policy).await
+}
+
+async fn attempt(context: &StepContext<'_>, run: &RunId) -> Result<Attempt<(Run, Policy)>, Error> {
+    let StepContext { store, objects, now, .. } = *context;
+    let (store, mut row) = PrefetchedStore::load_run(store, run).await?;
+    match row.run.status {
+        // The run was canceled.
+        Status::Planning if row.run.cancel.is_some() => return Err(Error::not_ready(row.run.status)),
+        Status::Planning if row.run.has_merged_plan() => return Err(Error::AlreadyPlanned),
+        Status::Planning => {}
+        // The token of a waiting run was used outside plangate. The run waits again.
+        Status::Proposed | Status::Queued => return Err(Error::NotAdmitted),
+        status => return Err(Error::not_ready(status)),
+    }
+    let workspace = row.run.workspace.clone();
+    let document = config_key(DocumentKind::Workspace, workspace.as_str());
+    store.prefetch(&[lock_key(&workspace), state_tracker_key(&workspace), document]).await?;
+    let lock = LockRow::load(&store, &workspace).await?;
+    if !row.run.is_preview() && !lock.lock.held_by(run, row.run.fence) {
+        return Err(Error::NotReady { status: row.run.status });
+    }
+    if row.run.plan_order.is_some()
+        && let Some(pinned) = &row.run.pinned
+    {
+        let policy = documents::pinned_policy(&store, &pinned.policy).await?;
+        return Ok(Attempt::Done((row.run, policy)));
+    }
+    let (etag, spec) = documents::workspace(&store, &workspace).await?;
+    // The global freeze is read after the lock.
+    store.prefetch(&[global_freeze_key(), config_key(DocumentKind::Policy, spec.policy.as_str())]).await?;
+    if active_freeze(&store, &lock).await?.is_some() {
+        return Err(Error::Frozen);
+    }
+    let policy = documents::stored_policy(&store, &spec.policy).await?;
+    if row.run.keeps_hours() && apply_hours::are_over(&policy, now)? {
+        return Err(Error::Frozen);
+    }
+    let (digest, pin_policy) = documents::pin_policy(&store, &policy).await?;
+    let pinned = PinnedWorkspace { etag: etag.clone(), spec: spec.into(), policy: digest };
+    row.run.updated_at = now;
+    row.run.sources = outputs::offers(&store, objects, &workspace, &pinned.spec).await?;
+    // The plan reads the state after this, so `intake` compares it with what is recorded now.
+    let tracker = StateTrackerRow::load(&store, &workspace).await?.tracker;
+    row.run.state_revision = Some(tracker.revision);
+    row.run.recorded_state = tracker.expected().map(|expected| Box::new(expected.state.clone()));
+    row.run.unsaved_state = unsaved_to_check(&store, &tracker).await?.map(Box::new);
+    let order = Digest::of(&plan_order(context, &row.run, &pinned, &policy, now).await?);
+    let roles = Roles { plan: pinned.spec.plan_role.clone(), apply: pinned.spec.apply_role.clone() };
+    row.run.pinned = Some(pinned);
+    row.run.plan_order = Some(order);
+    row.run.plan_ordered_at = Some(now);
+    row.token = None;
+    let event = EventKind::PlanOrdered { order, workspace_etag: etag, roles };
+    let mut writes = row.put_with_event(&store, now, &Actor::gate("prepare"), event).await?;
+    writes.push(lock.check());
+    writes.extend(pin_policy);
+    Ok(Attempt::Write(writes, (row.run, policy)))
 }
 
 /// Writes the plan order of a run. A repeated call writes the same bytes.

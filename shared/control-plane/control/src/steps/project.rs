@@ -62,13 +62,21 @@ enum Rendered {
     Failed(PhaseFailure, Option<Box<PolicyChecksRecord>>),
 }
 
+/// What is computed once, however often the transaction is attempted.
+struct Rendering {
+    rendered: Rendered,
+    refreshed: Option<Vec<RefreshedChange>>,
+    makes_current: bool,
+    from_reviewed: Option<PlanDifference>,
+    from_expired: Option<PlanDifference>,
+}
+
 /// Stores and records the projection of a run's plan. A run without a projection ends here, because nobody could review it.
 ///
 /// # Errors
 /// `Ended` if the run has failed, or AWS does not answer.
 pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected, Error> {
-    let StepContext { store, objects, now, .. } = *context;
-    let actor = Actor::gate("project");
+    let StepContext { store, objects, .. } = *context;
     let (store, mut row) = PrefetchedStore::load_run(store, run).await?;
     match row.run.status {
         Status::Evaluating if row.run.projection.is_some() => return Ok(Projected::Changes),
@@ -97,81 +105,92 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
     let reviewed = row.run.pull_request().and_then(|source| source.reviewed.as_ref());
     let from_reviewed = compare(&store, objects, reviewed, &rendered).await?;
     let from_expired = compare(&store, objects, row.run.renewal().map(|renewal| &renewal.of), &rendered).await?;
+    let rendering = Rendering { rendered, refreshed, makes_current, from_reviewed, from_expired };
     let mut first = Some(row);
     let projected = commit(&store, run.as_str(), async || {
-        let mut row = match first.take() {
+        let row = match first.take() {
             Some(row) => row,
             None => RunRow::load(&store, run).await?,
         };
-        match (row.run.status, &rendered) {
-            // An earlier attempt was committed, and its answer was lost.
-            (Status::Evaluating, Rendered::Projection(record, ..))
-                if row.run.projection.as_ref() == Some(&**record) =>
-            {
-                return Ok(Attempt::Done(Some(Projected::Changes)));
-            }
-            (Status::NoChanges, Rendered::NoChanges(..)) => return Ok(Attempt::Done(Some(Projected::NoChanges))),
-            (Status::Evaluating, _) => {}
-            (status, _) => return Err(Error::not_ready(status)),
-        }
-        let outside = outside_changes::record(&store, &mut row.run, refreshed.as_deref()).await?;
-        match &rendered {
-            Rendered::Projection(record, notes) => {
-                row.run.redactions.clone_from(notes);
-                let StoredObject { digest, bytes, .. } = record.object;
-                row.run.projection = Some(RedactedPlanRecord::clone(record));
-                row.run.interruptible = row.run.kind == Kind::Applicable;
-                if makes_current {
-                    row.run.provenance.get_or_insert_default().makes_current = true;
-                }
-                Box::pin(output_authors::add_to(&store, &mut row.run)).await?;
-                if let Some(source) = row.run.pull_request_mut() {
-                    source.difference.clone_from(&from_reviewed);
-                }
-                if let Some(renewal) = row.run.renewal_mut() {
-                    renewal.difference.clone_from(&from_expired);
-                }
-                row.run.updated_at = now;
-                let event =
-                    EventKind::PlanProjected { projection: digest, bytes, counts: record.counts, format_1: None };
-                let mut writes = row.put_with_event(&store, now, &actor, event).await?;
-                writes.extend(outside.write);
-                if let Some(event) = outside.event {
-                    let mut ledger = ChainRow::of_workspace(&store, &row.run.workspace).await?;
-                    ledger.append(now, &actor, event)?;
-                    writes.extend(ledger.writes()?);
-                }
-                Ok(Attempt::Write(writes, Some(Projected::Changes)))
-            }
-            Rendered::NoChanges(setup, targets) => {
-                row.run.repository_files = setup.repository_files;
-                row.run.engine_warnings = Some(setup.warnings.clone()).filter(|all| all.count > 0);
-                // A rollback can return to this configuration.
-                row.run.provider_versions.clone_from(&setup.providers);
-                row.run.configuration_notes.requested_engine.clone_from(&setup.requested_engine);
-                row.run.configuration_notes.backend_locks.clone_from(&setup.backend_locks);
-                let mut termination = Termination::new(Status::NoChanges, actor.clone());
-                termination.writes.extend(outside.write);
-                termination.ledger_event = outside.event.map(Box::new);
-                if !targets.is_empty() {
-                    row.run.providers.clone_from(targets);
-                    termination.events.push(EventKind::ProvidersRecorded { providers: targets.clone() });
-                }
-                Ok(terminate(&store, row, termination, context).await?.map(|_| Some(Projected::NoChanges)))
-            }
-            Rendered::Failed(failure, guardrails) => {
-                let mut termination = Termination::failed(failure.clone(), actor.clone());
-                if let Some(outcome) = guardrails.as_deref() {
-                    let event = EventKind::GuardrailsEvaluated { outcome: outcome.clone(), approvals: Vec::new() };
-                    termination.events.push(event);
-                    row.run.guardrails = Some(outcome.clone());
-                }
-                Ok(terminate(&store, row, termination, context).await?.map(|_| None))
-            }
-        }
+        record_rendering(context, &store, row, &rendering).await
     })
     .await?;
     projected.ok_or(Error::Ended { status: Status::Failed })
+}
+
+/// The answer is `None` if the run has failed.
+async fn record_rendering(
+    context: &StepContext<'_>,
+    store: &dyn Store,
+    mut row: RunRow,
+    rendering: &Rendering,
+) -> Result<Attempt<Option<Projected>>, Error> {
+    let now = context.now;
+    let actor = Actor::gate("project");
+    let Rendering { rendered, refreshed, makes_current, from_reviewed, from_expired } = rendering;
+    match (row.run.status, rendered) {
+        // An earlier attempt was committed, and its answer was lost.
+        (Status::Evaluating, Rendered::Projection(record, ..)) if row.run.projection.as_ref() == Some(&**record) => {
+            return Ok(Attempt::Done(Some(Projected::Changes)));
+        }
+        (Status::NoChanges, Rendered::NoChanges(..)) => return Ok(Attempt::Done(Some(Projected::NoChanges))),
+        (Status::Evaluating, _) => {}
+        (status, _) => return Err(Error::not_ready(status)),
+    }
+    let outside = outside_changes::record(store, &mut row.run, refreshed.as_deref()).await?;
+    match rendered {
+        Rendered::Projection(record, notes) => {
+            row.run.redactions.clone_from(notes);
+            let StoredObject { digest, bytes, .. } = record.object;
+            row.run.projection = Some(RedactedPlanRecord::clone(record));
+            row.run.interruptible = row.run.kind == Kind::Applicable;
+            if *makes_current {
+                row.run.provenance.get_or_insert_default().makes_current = true;
+            }
+            Box::pin(output_authors::add_to(store, &mut row.run)).await?;
+            if let Some(source) = row.run.pull_request_mut() {
+                source.difference.clone_from(from_reviewed);
+            }
+            if let Some(renewal) = row.run.renewal_mut() {
+                renewal.difference.clone_from(from_expired);
+            }
+            row.run.updated_at = now;
+            let event = EventKind::PlanProjected { projection: digest, bytes, counts: record.counts, format_1: None };
+            let mut writes = row.put_with_event(store, now, &actor, event).await?;
+            writes.extend(outside.write);
+            if let Some(event) = outside.event {
+                let mut ledger = ChainRow::of_workspace(store, &row.run.workspace).await?;
+                ledger.append(now, &actor, event)?;
+                writes.extend(ledger.writes()?);
+            }
+            Ok(Attempt::Write(writes, Some(Projected::Changes)))
+        }
+        Rendered::NoChanges(setup, targets) => {
+            row.run.repository_files = setup.repository_files;
+            row.run.engine_warnings = Some(setup.warnings.clone()).filter(|all| all.count > 0);
+            // A rollback can return to this configuration.
+            row.run.provider_versions.clone_from(&setup.providers);
+            row.run.configuration_notes.requested_engine.clone_from(&setup.requested_engine);
+            row.run.configuration_notes.backend_locks.clone_from(&setup.backend_locks);
+            let mut termination = Termination::new(Status::NoChanges, actor.clone());
+            termination.writes.extend(outside.write);
+            termination.ledger_event = outside.event.map(Box::new);
+            if !targets.is_empty() {
+                row.run.providers.clone_from(targets);
+                termination.events.push(EventKind::ProvidersRecorded { providers: targets.clone() });
+            }
+            Ok(terminate(store, row, termination, context).await?.map(|_| Some(Projected::NoChanges)))
+        }
+        Rendered::Failed(failure, guardrails) => {
+            let mut termination = Termination::failed(failure.clone(), actor.clone());
+            if let Some(outcome) = guardrails.as_deref() {
+                let event = EventKind::GuardrailsEvaluated { outcome: outcome.clone(), approvals: Vec::new() };
+                termination.events.push(event);
+                row.run.guardrails = Some(outcome.clone());
+            }
+            Ok(terminate(store, row, termination, context).await?.map(|_| None))
+        }
+    }
 }
 
 /// Whether a run without changes has to be applied, because readers wait for outputs, or the last apply was partial. Only an approved

@@ -12,16 +12,23 @@ use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::migration::{MigrationRow, finished_apply};
 use crate::workspaces::state_tracker::{StateTrackerRow, is_applying};
 
+/// A migration, with the items that it can be derived from.
+pub(crate) struct MigrationSources {
+    pub(crate) lock: LockRow,
+    pub(crate) known: StateTrackerRow,
+    pub(crate) row: MigrationRow,
+}
+
 impl MigrationRow {
     /// Reads the migration with the items that it can be derived from.
     pub(crate) async fn load_with_sources(
         store: &dyn Store,
         workspace: &WorkspaceId,
-    ) -> Result<(LockRow, StateTrackerRow, Self), Error> {
+    ) -> Result<MigrationSources, Error> {
         let lock = LockRow::load(store, workspace).await?;
         let known = StateTrackerRow::load(store, workspace).await?;
         let row = Self::load_or_derive(store, &lock.lock, &known.tracker).await?;
-        Ok((lock, known, row))
+        Ok(MigrationSources { lock, known, row })
     }
 
     /// Whether plangate may hold the only current copy of the migrated state, or of one that an apply could not save.

@@ -14,7 +14,7 @@ use crate::context::StepContext;
 use crate::documents::{StoredDocument, etag};
 use crate::error::{Error, Refusal};
 use crate::ports::store::Store;
-use crate::settings::configure;
+use crate::settings::configure::{self, WriteMode};
 use crate::settings::configure_rights::authorize;
 use crate::settings::document_write::{ConfigurationRules, Content, DocumentWrite, Writer};
 use crate::settings::new_bots;
@@ -46,6 +46,13 @@ pub(super) struct DraftChange {
     pub(super) waits: bool,
     /// How many batches of the draft have to be written until the document is.
     pub(super) batches: usize,
+}
+
+/// What a draft does with a change that a person must accept.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Unaccepted {
+    Leave,
+    Write,
 }
 
 /// What became of the attempt to change a document in a draft.
@@ -91,23 +98,24 @@ impl<'a> Folder<'a> {
         Ok(Self { context, rules, caller, request, source, documents })
     }
 
-    /// Writes documents to the draft until no further one can be written: a document may need what another one gives up. With `accept`, also
-    /// those that a person must accept.
+    /// Writes documents to the draft until no further one can be written: a document may need what another one gives up.
     pub(super) async fn draft(
         &self,
         draft: &Draft<'_>,
         mut names: Vec<DocumentName>,
-        accept: bool,
+        unaccepted: Unaccepted,
     ) -> Result<Drafted, Error> {
         let mut drafted = Drafted::default();
         loop {
             drafted.left.clear();
             for names in names.chunk_by(|(one, _), (other, _)| one == other).flat_map(|names| names.chunks(TOGETHER)) {
                 // Documents of one kind do not refer to each other, so drafts of their own read at the same time what they need.
-                join_all(names.iter().map(async |name| self.attempt(&Draft::of(draft), name, accept).await.is_ok()))
-                    .await;
+                join_all(
+                    names.iter().map(async |name| self.attempt(&Draft::of(draft), name, unaccepted).await.is_ok()),
+                )
+                .await;
                 for name in names {
-                    match self.attempt(draft, name, accept).await {
+                    match self.attempt(draft, name, unaccepted).await {
                         Ok(Attempt::Unchanged) => drafted.unchanged += 1,
                         Ok(Attempt::Changed(change)) => drafted.changes.push(*change),
                         Ok(Attempt::Waits(first)) => {
@@ -128,7 +136,7 @@ impl<'a> Folder<'a> {
         }
     }
 
-    async fn attempt(&self, draft: &Draft<'_>, name: &DocumentName, accept: bool) -> Result<Attempt, Error> {
+    async fn attempt(&self, draft: &Draft<'_>, name: &DocumentName, unaccepted: Unaccepted) -> Result<Attempt, Error> {
         let (kind, id) = name;
         let item = draft.get(&config_key(*kind, id)).await?;
         let before: Option<StoredDocument> = item.as_ref().map(rows::read).transpose()?;
@@ -161,8 +169,8 @@ impl<'a> Folder<'a> {
         };
         let (context, rules) = (StepContext { store: draft, ..*self.context }, self.rules);
         let by = Writer::Caller(self.caller);
-        let outcome = configure::write(&context, rules, by, &write, false, None).await?;
-        if outcome.waits && !accept {
+        let outcome = configure::write(&context, rules, by, &write, WriteMode::Commit, None).await?;
+        if outcome.waits && unaccepted == Unaccepted::Leave {
             let first = revocation::write_first(&context, rules, self.caller, &write).await?;
             return Ok(Attempt::Waits(first.map(|(write, outcome)| {
                 let after = if write.content.is_some() { outcome.document } else { None };
@@ -181,11 +189,12 @@ impl<'a> Folder<'a> {
         }
         if !outcome.committed {
             let by = Writer::Accepted { by: self.caller.actor(), effects: &outcome.effects };
-            configure::write(&context, rules, by, &write, false, None).await?;
+            configure::write(&context, rules, by, &write, WriteMode::Commit, None).await?;
         }
         let after = if write.content.is_some() { outcome.document } else { None };
         let (effects, batches) = (outcome.effects, draft.batches());
-        Ok(Attempt::Changed(Box::new(DraftChange { write, before, after, effects, waits: accept, batches })))
+        let waits = unaccepted == Unaccepted::Write;
+        Ok(Attempt::Changed(Box::new(DraftChange { write, before, after, effects, waits, batches })))
     }
 }
 

@@ -15,7 +15,7 @@ use crate::ports::store::{Item, Store, Write};
 use crate::table::keys::unique_key;
 use crate::table::rows;
 use crate::workspaces::migration::MigrationRow;
-use crate::workspaces::only_copy::is_state_empty;
+use crate::workspaces::only_copy::{MigrationSources, is_state_empty};
 use crate::workspaces::state_tracker::{StateTrackerRow, is_applying};
 
 /// The writes for a workspace whose settings become `new`. `last` are its last ones, also if it `was_deleted`.
@@ -74,7 +74,7 @@ async fn move_backend(
     source: Option<String>,
     new: &WorkspaceSpec,
 ) -> Result<Vec<Write>, Error> {
-    let (_, mut known, mut row) = MigrationRow::load_with_sources(store, workspace).await?;
+    let MigrationSources { mut known, mut row, .. } = MigrationRow::load_with_sources(store, workspace).await?;
     // A state that plangate has created has no migration, and no other copy either.
     let has_own_state =
         !had_backend && row.migration.status.is_none() && !is_state_empty(store, &known.tracker).await?;
@@ -99,7 +99,7 @@ pub(super) async fn require_other_copy(
     spec: &WorkspaceSpec,
     change: &str,
 ) -> Result<Write, Error> {
-    let (_, known, row) = MigrationRow::load_with_sources(store, workspace).await?;
+    let MigrationSources { known, row, .. } = MigrationRow::load_with_sources(store, workspace).await?;
     if !row.holds_only_copy(store, &known.tracker).await? {
         return Ok(row.check());
     }

@@ -13,7 +13,7 @@ use crate::access::not_permitted;
 use crate::context::StepContext;
 use crate::error::Error;
 use crate::ports::store::Store;
-use crate::settings::configure::{cancel_runs, write};
+use crate::settings::configure::{WriteMode, cancel_runs, write};
 use crate::settings::document_write::{ConfigurationRules, Writer};
 use crate::settings::pending_changes::present::moved;
 use crate::settings::pending_changes::record::{Change, ChangeDecision, ChangeRow, PendingDocument};
@@ -179,7 +179,7 @@ async fn write_documents(
         let key = change_written_key(&change.id, &change.round, number);
         let idempotent = IdempotentRequest::of_change(key, change.digest, context.now);
         let writer = Writer::Accepted { by: &change.by, effects };
-        match write(context, rules, writer, wanted, false, Some(&idempotent)).await {
+        match write(context, rules, writer, wanted, WriteMode::Commit, Some(&idempotent)).await {
             Ok(_) if wanted.content.is_none() => cancel_runs(context, wanted, &change.by).await,
             Ok(outcome) => outcome.end_runs(context, &wanted.id).await,
             Err(Error::Refused(refusal)) if refusal.reason != ErrorCode::Unavailable => {

@@ -61,13 +61,20 @@ pub(super) async fn apply_order(
     orders::bytes(&order)
 }
 
-/// Writes the signed approvals, the apply order, its signature and any resumption. If the order may have been signed before, an existing signature is kept.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Signing {
+    First,
+    /// The order may have been signed before. An existing signature is kept.
+    Repeated,
+}
+
+/// Writes the signed approvals, the apply order, its signature and any resumption.
 pub(super) async fn put_signed(
     objects: &dyn Objects,
     signer: &dyn Signer,
     run: &Run,
     files: &ApplyFiles,
-    may_be_signed: bool,
+    signing: Signing,
 ) -> Result<TaskParameters, Error> {
     let invalid = |error: &str| Error::RecordInvalid { what: "a work order for an apply", error: error.to_owned() };
     let apply = run.apply.as_ref().ok_or_else(|| invalid("the run has no work order for its apply"))?;
@@ -79,7 +86,7 @@ pub(super) async fn put_signed(
     }
     orders::put(objects, run, Phase::Apply, &apply.order, &files.order).await?;
     let key = signatures_key(&run.workspace, &run.id);
-    if !may_be_signed || objects.head(&key).await?.is_none() {
+    if signing == Signing::First || objects.head(&key).await?.is_none() {
         let signatures = Signatures { signatures: vec![signer.sign(&apply.order).await?] };
         // Two calls at once sign the same bytes, so either signature is valid.
         objects.put_new(&key, write("signatures", &signatures)?.into_bytes()).await?;

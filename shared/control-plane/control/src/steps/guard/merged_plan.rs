@@ -41,73 +41,78 @@ pub(super) async fn decide(
     installation: &Installation,
     run: &Run,
 ) -> Result<Run, Error> {
+    commit(context.store, run.id.as_str(), async || attempt(context, engine, installation, run).await).await
+}
+
+async fn attempt(
+    context: &StepContext<'_>,
+    engine: &dyn Engines,
+    installation: &Installation,
+    run: &Run,
+) -> Result<Attempt<Run>, Error> {
     let StepContext { store, now, .. } = *context;
     let actor = Actor::gate("guard");
-    commit(store, run.id.as_str(), async || {
-        let mut row = RunRow::load(store, &run.id).await?;
-        match row.run.status {
-            Status::Proposed | Status::Queued => return Err(Error::NotAdmitted),
-            Status::Planning if row.run.cancel.is_none() => {}
-            _ => return Ok(Attempt::Done(row.run)),
-        }
+    let mut row = RunRow::load(store, &run.id).await?;
+    match row.run.status {
+        Status::Proposed | Status::Queued => return Err(Error::NotAdmitted),
+        Status::Planning if row.run.cancel.is_none() => {}
+        _ => return Ok(Attempt::Done(row.run)),
+    }
 
-        // Only the holder of the lock knows that no other apply changes what the next steps read.
-        let lock = LockRow::load(store, &run.workspace).await?;
-        if !lock.lock.held_by(&run.id, row.run.fence) {
-            return Err(Error::NotReady { status: row.run.status });
-        }
-        // The findings must be those of the moment of the apply, so any wait comes first.
-        if must_wait(store, &lock, &row.run, now).await? {
-            return Err(Error::Frozen);
-        }
-        // An outdated plan is made again, so its findings and approvals do not matter.
-        let (_, spec) = workspace(store, &run.workspace).await?;
-        if let Some(cause) = outdated(context, &row.run, &spec).await? {
-            let termination = Termination::outdated(&row.run, cause, actor.clone());
-            return Ok(terminate(store, row, termination, context).await?.map(|ended| ended.run));
-        }
+    // Only the holder of the lock knows that no other apply changes what the next steps read.
+    let lock = LockRow::load(store, &run.workspace).await?;
+    if !lock.lock.held_by(&run.id, row.run.fence) {
+        return Err(Error::NotReady { status: row.run.status });
+    }
+    // The findings must be those of the moment of the apply, so any wait comes first.
+    if must_wait(store, &lock, &row.run, now).await? {
+        return Err(Error::Frozen);
+    }
+    // An outdated plan is made again, so its findings and approvals do not matter.
+    let (_, spec) = workspace(store, &run.workspace).await?;
+    if let Some(cause) = outdated(context, &row.run, &spec).await? {
+        let termination = Termination::outdated(&row.run, cause, actor.clone());
+        return Ok(terminate(store, row, termination, context).await?.map(|ended| ended.run));
+    }
 
-        // Who merged, and what was applied meanwhile, are known only now. No approval overrides a refusal.
-        let history = ApplyHistory::load(store, &run.workspace).await?;
-        let migration = MigrationRow::load(store, &run.workspace).await?;
-        let evaluation =
-            Box::pin(evaluate(store, context, engine, installation, &row.run, &history, &migration)).await?;
-        let (beside, unchanged) = Box::pin(add_findings(context, &mut row.run, evaluation)).await?;
-        let outcome = row.run.guardrails.clone().ok_or(Error::NotReady { status: row.run.status })?;
-        let refused = refusal(store, &row.run, &history, &outcome, now).await?;
-        let refused = migration.failure_of(store, &row.run).await?.or(refused);
-        let is_to_be_reviewed = row.run.is_to_be_reviewed(row.run.kind, &outcome);
-        let evaluated = EventKind::GuardrailsEvaluated { outcome, approvals: row.run.required_approvals.clone() };
-        if let Some(failure) = refused {
-            let termination = Termination { events: vec![evaluated], ..Termination::failed(failure, actor.clone()) };
-            return Ok(terminate(store, row, termination, context).await?.with(beside).map(|ended| ended.run));
-        }
+    // Who merged, and what was applied meanwhile, are known only now. No approval overrides a refusal.
+    let history = ApplyHistory::load(store, &run.workspace).await?;
+    let migration = MigrationRow::load(store, &run.workspace).await?;
+    let evaluation = Box::pin(evaluate(store, context, engine, installation, &row.run, &history, &migration)).await?;
+    let (beside, unchanged) = Box::pin(add_findings(context, &mut row.run, evaluation)).await?;
+    let outcome = row.run.guardrails.clone().ok_or(Error::NotReady { status: row.run.status })?;
+    let refused = refusal(store, &row.run, &history, &outcome, now).await?;
+    let refused = migration.failure_of(store, &row.run).await?.or(refused);
+    let is_to_be_reviewed = row.run.is_to_be_reviewed(row.run.kind, &outcome);
+    let evaluated = EventKind::GuardrailsEvaluated { outcome, approvals: row.run.required_approvals.clone() };
+    if let Some(failure) = refused {
+        let termination = Termination { events: vec![evaluated], ..Termination::failed(failure, actor.clone()) };
+        return Ok(terminate(store, row, termination, context).await?.with(beside).map(|ended| ended.run));
+    }
 
-        let mut chain = ChainRow::of_run(store, &run.id).await?;
-        chain.append(now, &actor, evaluated)?;
-        row.run.step(Status::Evaluating, now)?;
-        // After the late findings, which can ask for further approvers.
-        let decided = take_approvals(context, &mut row.run, &spec).await?;
-        let counted = row.run.agreements.iter().map(|one| &one.decision).chain(&row.run.decision);
-        chain.append(now, &actor, EventKind::ApprovalsCounted { approvals: counted.cloned().collect() })?;
-        if let Some(decision) = decided {
-            row.run.step(Status::Approved, now)?;
-            chain.append(now, &actor, decision)?;
-        } else if is_to_be_reviewed {
-            row.run.step(Status::Reviewing, now)?;
-        }
-        if let Some(plan) = &mut row.run.plan {
-            plan.expires_at = plan.expires_at.min(now.plus_seconds(MAX_LOCKED_SECONDS));
-        }
-        row.token = None;
-        chain.list(&row.run);
+    let mut chain = ChainRow::of_run(store, &run.id).await?;
+    chain.append(now, &actor, evaluated)?;
+    row.run.step(Status::Evaluating, now)?;
+    // After the late findings, which can ask for further approvers.
+    let decided = take_approvals(context, &mut row.run, &spec).await?;
+    let counted = row.run.agreements.iter().map(|one| &one.decision).chain(&row.run.decision);
+    chain.append(now, &actor, EventKind::ApprovalsCounted { approvals: counted.cloned().collect() })?;
+    if let Some(decision) = decided {
+        row.run.step(Status::Approved, now)?;
+        chain.append(now, &actor, decision)?;
+    } else if is_to_be_reviewed {
+        row.run.step(Status::Reviewing, now)?;
+    }
+    if let Some(plan) = &mut row.run.plan {
+        plan.expires_at = plan.expires_at.min(now.plus_seconds(MAX_LOCKED_SECONDS));
+    }
+    row.token = None;
+    chain.list(&row.run);
 
-        // No freeze, pause or stop has begun since they were read.
-        let mut writes = vec![row.put()?, lock.check()];
-        writes.extend(beside.into_iter().chain(unchanged).chain(chain.writes()?));
-        Ok(Attempt::Write(writes, row.run))
-    })
-    .await
+    // No freeze, pause or stop has begun since they were read.
+    let mut writes = vec![row.put()?, lock.check()];
+    writes.extend(beside.into_iter().chain(unchanged).chain(chain.writes()?));
+    Ok(Attempt::Write(writes, row.run))
 }
 
 /// Why the plan no longer fits the workspace. The runner checks the state and the outputs once more, where they are stored.

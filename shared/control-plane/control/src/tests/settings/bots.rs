@@ -13,6 +13,7 @@ use crate::access::account_owner;
 use crate::documents::get;
 use crate::error::Error;
 use crate::settings::apply_folder::apply;
+use crate::settings::configure::WriteMode;
 use crate::settings::document_write::{ConfigurationRules, DocumentWrite, Outcome, Writer};
 use crate::settings::{change_document, configure, revocation};
 use crate::tests::world::{World, at};
@@ -58,7 +59,8 @@ async fn alone(world: &World, spec: Option<Value>) -> Vec<String> {
     let mut write = DocumentWrite::put(Principal, "bot", &request(world, spec.clone().unwrap_or_default()).await);
     write.content = spec.and(write.content);
     let (context, caller) = (world.context(at(60)), world.caller("administrator").await);
-    let outcome = configure::write(&context, &SECOND_PERSON, Writer::Caller(&caller), &write, false, None).await;
+    let outcome =
+        configure::write(&context, &SECOND_PERSON, Writer::Caller(&caller), &write, WriteMode::Commit, None).await;
     let outcome = outcome.unwrap();
     assert_eq!(outcome.committed, outcome.effects.is_empty());
     outcome.effects.into_iter().filter_map(|effect| effect.code).collect()

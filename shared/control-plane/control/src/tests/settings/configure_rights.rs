@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use crate::documents::get;
 use crate::error::{Error, Refusal};
 use crate::ports::store::{Key, Store, Write};
-use crate::settings::configure::write;
+use crate::settings::configure::{WriteMode, write};
 use crate::settings::document_write::{ConfigurationRules, Content, DocumentWrite, Outcome, Writer};
 use crate::settings::grant_warnings;
 use crate::table::keys::namespace_partition;
@@ -53,7 +53,7 @@ async fn try_write(world: &World, caller: &str, wanted: &DocumentWrite) -> Resul
     let read = get(world, wanted.kind, &wanted.id).await.unwrap().filter(|document| document.profile.is_some());
     let etag = wanted.etag.clone().or(read.map(|document| document.etag));
     let wanted = DocumentWrite { etag, ..wanted.clone() };
-    match write(&world.context(at(5)), &RULES, Writer::Caller(&caller), &wanted, false, None).await {
+    match write(&world.context(at(5)), &RULES, Writer::Caller(&caller), &wanted, WriteMode::Commit, None).await {
         Ok(outcome) => Ok(outcome),
         Err(Error::Refused(refusal)) => Err(refusal),
         Err(error) => panic!("{error}"),

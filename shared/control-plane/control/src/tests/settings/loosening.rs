@@ -7,7 +7,7 @@ use plangate_records::settings::source::Source;
 use serde_json::{Value, json};
 
 use crate::documents::get;
-use crate::settings::configure::write;
+use crate::settings::configure::{WriteMode, write};
 use crate::settings::document_write::{ConfigurationRules, Content, DocumentWrite, Outcome, Writer};
 use crate::tests::world::{World, at};
 
@@ -34,7 +34,9 @@ impl World {
         let etag = get(self, kind, id).await.unwrap().map(|document| document.etag);
         let administrator = self.caller("administrator").await;
         let change = self.change(kind, id, etag, spec);
-        let outcome = write(&self.context(at(60)), &RULES, Writer::Caller(&administrator), &change, false, None).await;
+        let outcome =
+            write(&self.context(at(60)), &RULES, Writer::Caller(&administrator), &change, WriteMode::Commit, None)
+                .await;
         let outcome = outcome.unwrap_or_else(|error| panic!("{kind:?} {id}: {error}"));
         assert_eq!(outcome.waits, !outcome.effects.is_empty(), "{outcome:?}");
         assert_eq!(outcome.committed, !outcome.waits);

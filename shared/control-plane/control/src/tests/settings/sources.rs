@@ -8,7 +8,7 @@ use serde_json::json;
 
 use crate::documents::get;
 use crate::error::{Error, Refusal};
-use crate::settings::configure::{transfer, write};
+use crate::settings::configure::{WriteMode, transfer, write};
 use crate::settings::document_write::{ConfigurationRules, Content, DocumentWrite, Outcome, Writer};
 use crate::tests::world::{World, at};
 
@@ -23,7 +23,7 @@ async fn from(world: &World, source: &Source, take_over: bool, largest: u32) -> 
     let wanted =
         DocumentWrite { kind, id, etag, content: Some(content), source, take_over, whole_spec: None, baseline: None };
     let administrator = world.caller("administrator").await;
-    match write(&world.context(at(5)), &RULES, Writer::Caller(&administrator), &wanted, false, None).await {
+    match write(&world.context(at(5)), &RULES, Writer::Caller(&administrator), &wanted, WriteMode::Commit, None).await {
         Ok(outcome) => Ok(outcome),
         Err(Error::Refused(refusal)) => Err(refusal),
         Err(other) => panic!("{other}"),
