@@ -116,6 +116,11 @@ def test_one_helper_counts_the_omitted_items_of_a_list():
     assert found.split() == ["shared/core/base/src/display.rs"]
 
 
+def test_a_condition_is_an_if_and_not_a_filter_that_ignores_its_item():
+    found = subprocess.run(["git", "grep", "-nF", ".filter(|_|", "--", "*.rs"], cwd=ROOT, capture_output=True, text=True).stdout.splitlines()
+    assert len(found) < 10, found
+
+
 def test_the_diagram_of_the_architecture_has_the_imports_of_the_crates(packages):
     def reached(edges):
         found = set(edges)
