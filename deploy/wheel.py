@@ -11,9 +11,9 @@ from .places import PACKED_PAGES, ROOT
 NAME = "plangate_install"
 # `aws login` needs crt.
 LIBRARIES = ("boto3", "botocore[crt]", "cryptography", "jsonschema", "pyelftools", "pyyaml")
-# The manual links to these, or uses them as $PLANGATE_FILES/NAME.
+# The installer reads the schemas. The manual links to the others, or uses them as $PLANGATE_FILES/NAME.
 NAMED_IN_PAGES = ("examples/shop/main.tf", "infra/agent.yaml", "infra/estate.yaml", "infra/witness-copy.yaml", "docs/schemas/deploy.v1.json",
-                  "infra/target-account/estate.yaml", "infra/target-account/main.tf", "CHANGELOG.md")
+                  "docs/schemas/workspace.v1.json", "infra/target-account/estate.yaml", "infra/target-account/main.tf", "CHANGELOG.md")
 
 
 def version(root: pathlib.Path = ROOT) -> str:

@@ -3,19 +3,19 @@
 import json
 from typing import Any
 
+from .places import PAGES
+
+SCHEMA = "docs/schemas/workspace.v1.json"
 # The settings decide these alone: once a line is removed, the field has its default again.
-OWNED = {"engine": dict, "policy": str, "plan_expiry_seconds": int, "secrets": list, "slack": dict, "reads": list, "output_readers": list,
-         "plan_reads": list, "pull_requests": dict, "automatic_approval": bool, "reviewer": dict, "warning_model": dict}
-# These stay as they are while the settings omit them.
-OPTIONAL = {"apply_ahead_minutes": int, "apply_minutes": int, "automatic_approval_budget": dict, "aws_roles": list, "backend": dict, "beside": dict,
-            "confirm_applies": bool, "default_region": str, "distinct_approver": bool, "drift_hours": int, "environment": list, "estate": dict,
-            "known_proposer": bool, "manages_gate": bool, "old_state": str, "parallelism": int, "plan_minutes": int, "providers": dict, "review_policy": str,
-            "shadow_review": bool, "state": dict, "task_size": dict, "top_folder": str, "var_files": list, "variables": dict, "variants": str}
+OWNED = ("engine", "policy", "plan_expiry_seconds", "secrets", "slack", "reads", "output_readers", "plan_reads", "pull_requests", "automatic_approval",
+         "reviewer", "warning_model")
 # A state does not move, so only the first document gets this.
-INITIAL = {"engine_workspace": str}
-FIELDS = OWNED | OPTIONAL | INITIAL
+INITIAL = ("engine_workspace",)
 # The installer takes these from the workspace's key in the settings, and from its stack.
 DERIVED = ("name", "plan_role", "apply_role", "sealed_bucket", "sealed_key")
+# All others stay as they are while the settings omit them. The settings are read before there is a CLI, so this reads the schema that the CLI publishes.
+OPTIONAL = tuple(field for field in json.loads((PAGES / SCHEMA).read_text())["properties"] if field not in OWNED + INITIAL + DERIVED)
+FIELDS = OWNED + OPTIONAL + INITIAL
 MERGED = ("parameters", "variables")
 ID_PLACEHOLDER = "${workspace_id}"
 # A merge before the evening can still be approved the next morning.

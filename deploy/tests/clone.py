@@ -23,7 +23,7 @@ class Clone:
     def __init__(self, stack, folder, url):
         self.stack, self.folder, self.served, self.url = stack, folder / "clone", folder / "served", url
         for name in subprocess.check_output(["git", "ls-files", "-co", "--exclude-standard", "Makefile", ".gitignore", "ci", "deploy", "examples", "infra",
-                                             "local", "statemachine", "Cargo.toml", "docs/schemas/deploy.v1.json"], cwd=ROOT, text=True).splitlines():
+                                             "local", "statemachine", "Cargo.toml", "docs/schemas/*.v1.json"], cwd=ROOT, text=True).splitlines():
             (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(ROOT / name, self.folder / name)
         (self.folder / ".venv").symlink_to(ROOT / ".venv")

@@ -1,4 +1,4 @@
-"""The schema of `deploy.json`. The descriptions of workspace fields, the actions and the rule sets come from the schemas of the Rust types.
+"""The schema of `deploy.json`. The workspace fields, the actions and the rule sets come from the schemas of the Rust types.
 
 The values of workspace fields are left to the API, because the file has names and placeholders where a document has ids.
 Each rule other than a type, a list of fields or an `enum` has an `errorMessage`, which editors and the installer show.
@@ -10,7 +10,7 @@ from deploy import workspace_fields
 from deploy.settings_schema import BOT_LOGIN, LOGIN, NAME, REGION, STACK
 
 Schema = dict[str, Any]
-TYPES = {str: "string", dict: "object", list: "array", int: "integer", bool: "boolean"}
+WORKSPACE = "workspace.v1.json"
 STRING: Schema = {"type": "string"}
 # Set by the installer, from the release and from the runs in flight.
 OWN_PARAMETERS = ["GateName", "CodeBucket", "CodePrefix", "Architecture", "EarlierTaskDefinitions", "RunnerEngines"]
@@ -64,7 +64,23 @@ def _image() -> Schema:
         "retired_order_keys": about("Signing keys that the runner must reject.", {"type": "array"})})
 
 
-def _workspace_fields(described: dict[str, Schema]) -> dict[str, Schema]:
+def _type(field: Schema, schemas: dict[str, Schema], file: str = WORKSPACE) -> str:
+    """The JSON type of a field in `file`, apart from `null`."""
+    if "$ref" in field:
+        other, _, name = field["$ref"].partition("#/$defs/")
+        return _type(schemas[other or file]["$defs"][name], schemas, other or file)
+    if "type" in field:
+        types = set(field["type"]) if isinstance(field["type"], list) else {field["type"]}
+    elif "enum" in field:
+        types = {"string"}
+    else:
+        types = {_type(each, schemas, file) for each in field.get("anyOf") or field["oneOf"] if each.get("type") != "null"}
+    only, = types - {"null"}
+    return str(only)
+
+
+def _workspace_fields(schemas: dict[str, Schema]) -> dict[str, Schema]:
+    described = schemas[WORKSPACE]["properties"]
     # These become part of an IAM policy before the API checks them.
     beside = text("(?!plangate-ws-)[^*?,$]*", "must specify one object in your own bucket, and cannot contain `*`, `?`, `,` or `$`")
     keys = {**several(STRING), "minItems": 1, "errorMessage": "needs a list of SSH public keys"}
@@ -87,7 +103,8 @@ def _workspace_fields(described: dict[str, Schema]) -> dict[str, Schema]:
         "secrets": several(record({"variable": STRING, "parameter": STRING}, "variable", "parameter")),
         "state": record(dict.fromkeys(("bucket", "key", "region"), STRING))}
 
-    fields = {name: about(described[name]["description"], {"type": TYPES[kind], **details.get(name, {})}) for name, kind in workspace_fields.FIELDS.items()}
+    fields = {name: about(field["description"], {"type": _type(field, schemas), **details.get(name, {})})
+              for name, field in described.items() if name not in workspace_fields.DERIVED}
     fields |= {
         "namespace": about("The workspace's namespace. It is set only at creation.", STRING),
         "owner": about("The team that owns the workspace. It is set only at creation.", STRING),
@@ -134,10 +151,10 @@ def _repositories() -> Schema:
 
 def schema(schemas: dict[str, Schema]) -> Schema:
     """`schemas` are those of the Rust types, by file name."""
-    workspace = schemas["workspace.v1.json"]
+    workspace = schemas[WORKSPACE]
     rules = next(each for each in workspace["$defs"]["reviewer"]["oneOf"] if "sets" in each["properties"])
     actions = [each for each in schemas["common.v1.json"]["$defs"]["action"]["enum"] if each != "configure"]
-    fields = _workspace_fields(workspace["properties"])
+    fields = _workspace_fields(schemas)
     renamed = about("The workspace's previous name in this file. The workspace keeps its ID and its state.", STRING)
     empty = about("Whether the workspace's root module is new, and has no state yet. The installer then starts it empty.", {"type": "boolean"})
     key = {"arn": text("arn:[a-z-]+:kms:[a-z0-9-]+:[0-9]{12}:key/[A-Za-z0-9-]+", "must be the ARN of a KMS key"), "aws_managed": {"type": "boolean"}}
