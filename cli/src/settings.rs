@@ -9,5 +9,6 @@ pub(crate) mod document_diff;
 pub(crate) mod document_view;
 pub(crate) mod document_write;
 pub(crate) mod pending_change_view;
+mod permissions;
 pub(crate) mod workspace_names;
 pub(crate) mod workspace_view;

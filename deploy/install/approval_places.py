@@ -2,7 +2,6 @@
 
 import contextlib
 import dataclasses
-import datetime
 import functools
 import json
 from collections.abc import Callable
@@ -27,8 +26,8 @@ class Access:
 
     stack: dict[str, str]
     principals: list[Document]
-    groups: list[Document]
-    grants: list[Document]
+    # The grants, as `plangate grant list --json` resolves them.
+    permissions: list[Document]
     # Whether an entry of a principal's `iam` can call the API.
     can_call: Callable[[dict[str, str]], bool]
     # Who can sign, by the id of each workspace that requires signed approvals.
@@ -38,10 +37,8 @@ class Access:
     def read(cls, account: Account, administrator: Administrator, stack: dict[str, str], workspaces: list[Document]) -> Access:
         """Reads them from the installation."""
         own_role_can_call = functools.cache(lambda role: roles.can_call(account, role, stack["ApiId"]))
-        principals, grants = (administrator.ask(kind, "list")["documents"] for kind in ("principal", "grant"))
-        # The first releases have no groups.
-        groups = administrator.ask("group", "list")["documents"] if any(each["spec"].get("group") for each in grants) else []
-        return cls(stack, principals, groups, grants, lambda iam: iam["account"] != account.number or own_role_can_call(iam["role"]),
+        principals, permissions = administrator.ask("principal", "list")["documents"], administrator.ask("grant", "list")["permissions"]
+        return cls(stack, principals, permissions, lambda iam: iam["account"] != account.number or own_role_can_call(iam["role"]),
                    _signers(account, [each["id"] for each in workspaces]))
 
     @property
@@ -55,11 +52,11 @@ class Access:
 
     def actions(self, workspace: Document) -> dict[str, set[str]]:
         """The permissions of each person and bot in a workspace."""
-        members, found = {each["id"]: each["spec"]["members"] for each in self.groups}, dict[str, set[str]]()
-        for grant in (each["spec"] for each in self.grants):
-            if covers(grant, workspace) and not _has_ended(grant):
-                for person in members.get(grant["group"], []) if grant.get("group") else [grant["person"]]:
-                    found.setdefault(person, set()).update(grant["actions"])
+        found: dict[str, set[str]] = {}
+        for each in self.permissions:
+            if not each["ended"] and (each["everywhere"] or workspace["id"] in each["workspaces"]):
+                for person in each["people"]:
+                    found.setdefault(person, set()).update(each["actions"])
         return found
 
     def accounts(self, person: str, kind: str) -> list[Any]:
@@ -79,6 +76,7 @@ class Access:
         return found
 
     def _places(self, person: str, actions: set[str], workspace: Document) -> tuple[str, ...]:
+        """The API answers this only for a run that awaits approval, and does not ask IAM whether a role can call it."""
         # The CLI and the console show the plan first.
         has_cli = "read" in actions and any(map(self.can_call, self.accounts(person, "iam")))
         if workspace["id"] in self.signers:
@@ -146,17 +144,6 @@ class Survey:
             scope = f" in {some_of(self.understaffed)}" if self.understaffed != self.workspaces else ""
             lines.append(f"Fewer than two people can approve{scope}. By default, nobody can approve their own change.")
         return lines
-
-
-def covers(grant: dict[str, Any], workspace: Document) -> bool:
-    """Whether the spec of a grant applies to a workspace."""
-    return bool({"*", workspace["id"]} & set(grant.get("workspaces", []))) or workspace.get("namespace") in grant.get("namespaces", [])
-
-
-def _has_ended(grant: dict[str, Any]) -> bool:
-    """`until` is a last day or a time, in UTC."""
-    until, now = grant.get("until") or "", datetime.datetime.now(datetime.UTC).isoformat()
-    return bool(until) and (until[:19] <= now[:19] if "T" in until else until < now[:10])
 
 
 def _signers(account: Account, identities: list[str]) -> dict[str, set[str]]:

@@ -9,7 +9,6 @@ from ..journal import Journal
 from ..onboard import Administrator
 from ..settings import Settings
 from . import checkout, ci_roles, forges, github, gitlab, repositories
-from .approval_places import covers
 from .ci_roles import Job
 from .forges import ForgeError
 from .workspaces import Workspace
@@ -51,29 +50,28 @@ def about_branches(settings: Settings, protected: dict[tuple[str, str], bool | N
 
 def about_grants(administrator: Administrator, settings: Settings, journal: Journal, workspaces: list[Workspace]) -> Iterator[str]:
     """The bots with an IAM role that can propose applies where pull requests are used, and the grants that only one job has."""
-    connected = [each for each in workspaces if each.document.get("spec", {}).get("pull_requests")]
+    connected = {each.identity for each in workspaces if each.document.get("spec", {}).get("pull_requests")}
     if not connected:
         return
-    principals, groups, grants = (administrator.ask(kind, "list")["documents"] for kind in ("principal", "group", "grant"))
-    members = {each["id"]: each["spec"]["members"] for each in groups}
+    principals, permissions = administrator.ask("principal", "list")["documents"], administrator.ask("grant", "list")["permissions"]
 
     def grants_of(bot: str) -> list[dict[str, Any]]:
-        return [each for each in grants if bot in (each["spec"].get("person"), *members.get(each["spec"].get("group"), []))]
+        return [each for each in permissions if bot in each["people"]]
 
     jobs = {Job(name).bot: Job(name) for name in settings.repositories}
     for bot in sorted({each["spec"]["person"] for each in principals if each["spec"].get("bot") and each["spec"].get("iam")}):
         job = jobs.get(bot)
         branches = repositories.connection(journal, job.repository).get("branch_roles", {}) if job else {}
         for grant in grants_of(bot):
-            proposes = "propose" in grant["spec"]["actions"] and any(covers(grant["spec"], each.document | {"id": each.identity}) for each in connected)
-            if job and ci_roles.is_own_grant(job, grant["id"]):
+            proposes = "propose" in grant["actions"] and (grant["everywhere"] or not connected.isdisjoint(grant["workspaces"]))
+            if job and ci_roles.is_own_grant(job, grant["grant"]):
                 if proposes:
                     yield (f"the job of any pull request in {job.repository} can still get unmerged files applied. To end that, complete the changes above "
                            f"({STEPS})")
             elif proposes:
-                yield (f"the grant `{grant['id']}` lets the bot `{bot}` propose applies. If the job of a pull request can assume its IAM role, authors can "
+                yield (f"the grant `{grant['grant']}` lets the bot `{bot}` propose applies. If the job of a pull request can assume its IAM role, authors can "
                        f"get unmerged files applied. Give your branch a role with `report-push`, then replace `propose` with `plan-pull-request` ({STEPS})")
             elif job:
                 for other in (Job(job.repository, branch) for branch in branches):
-                    if all(ci_roles.is_own_grant(other, each["id"]) for each in grants_of(other.bot)):
-                        yield f"the grant `{grant['id']}` applies only to the jobs of pull requests. If merges need it too, give it to `{other.bot}` as well"
+                    if all(ci_roles.is_own_grant(other, each["grant"]) for each in grants_of(other.bot)):
+                        yield f"the grant `{grant['grant']}` applies only to the jobs of pull requests. If merges need it too, give it to `{other.bot}` as well"

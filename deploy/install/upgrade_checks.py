@@ -11,7 +11,6 @@ from ..account import Account, say
 from ..preflight import access
 from ..settings import Settings
 from . import administrator, ci_roles, repositories, roles, workspaces
-from .approval_places import covers
 from .ci_roles import Job
 from .ci_warnings import STEPS
 from .installation import Installation
@@ -133,7 +132,7 @@ def _open_ci_roles(one: Installation, found: list[Workspace]) -> Iterator[str]:
     bots = [each["spec"] for each in (one.documents("principal") if grants else []) if each["spec"].get("bot")]
 
     for grant in grants:
-        names = {each.spec["pull_requests"]["repository"] for each in connected if covers(grant["spec"], each.document)}
+        names = {each.spec["pull_requests"]["repository"] for each in connected if _covers(grant["spec"], each.document)}
         holders = (grant["spec"].get("person"), *members.get(grant["spec"].get("group"), []))
         for role in sorted({iam["role"] for bot in bots if names and bot["person"] in holders for iam in bot.get("iam", [])}):
             trust = (roles.find(one.account, role) or {}).get("AssumeRolePolicyDocument", {})
@@ -141,6 +140,11 @@ def _open_ci_roles(one: Installation, found: list[Workspace]) -> Iterator[str]:
                 yield (f"whoever can push a branch to {name} can get unmerged files applied: its job can assume the IAM role {role}, which the grant "
                        f"`{grant['id']}` lets propose applies. Limit the trust policy of {role} to the workspaces' branches, or take `propose` out of the "
                        f"grant ({STEPS})")
+
+
+def _covers(grant: dict[str, Any], workspace: dict[str, Any]) -> bool:
+    """The CLI resolves grants, but cannot be asked before the upgrade: it does not work with every older installation."""
+    return bool({"*", workspace["id"]} & set(grant.get("workspaces", []))) or workspace.get("namespace") in grant.get("namespaces", [])
 
 
 def _trusts_unmerged_code(trust: dict[str, Any], repository: str) -> bool:

@@ -24,6 +24,14 @@ def workspace(name, **rules):
     return Workspace(name, fields, name, {"namespace": "shop", "spec": fields})
 
 
+def permission(grant):
+    """What the CLI says of a grant. The only group has the bot `own`, and the only namespace has `production`."""
+    spec = grant["spec"]
+    places = ["production"] if "namespaces" in spec else spec["workspaces"]
+    return {"grant": grant["id"], "people": [spec.get("person", "own")], "actions": spec["actions"], "everywhere": "*" in places,
+            "workspaces": [each for each in places if each != "*"], "ended": False}
+
+
 class Installation:
     """Stands for the administrator too. A second one has to accept the documents of the bots in `held`."""
 
@@ -43,7 +51,8 @@ class Installation:
 
     def ask(self, kind, verb, identity=None, missing=False):
         if verb == "list":
-            return {"documents": [each for (stored, _), each in self.documents.items() if stored == kind]}
+            documents = [each for (stored, _), each in self.documents.items() if stored == kind]
+            return {"documents": documents} | ({"permissions": list(map(permission, documents))} if kind == "grant" else {})
         return {"document": copy.deepcopy(self.documents[kind, identity])} if (kind, identity) in self.documents else None
 
     def change(self, _, kind, verb, identity, *__, document=None):

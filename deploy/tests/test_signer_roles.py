@@ -18,7 +18,7 @@ def provide(signers, attached):
     iam.list_attached_role_policies.return_value = {"AttachedPolicies": [{"PolicyArn": each} for each in attached]}
     settings = SimpleNamespace(stack="gate", people={"alice": {"user": "alice", "role": "alice"}, "bob": {"role": "bob"}})
     principals = [{"spec": {"person": name, "iam": [{"account": NUMBER, "role": name}]}} for name in settings.people]
-    access = Access({"SignerPolicyArn": ARN}, principals, [], [], bool, {"ws": signers})
+    access = Access({"SignerPolicyArn": ARN}, principals, [], bool, {"ws": signers})
     return iam, signer_roles.provide(SimpleNamespace(number=NUMBER, client=lambda _: iam), settings, access)
 
 

@@ -26,7 +26,7 @@ SLACK = {"SlackBotTokenParameter": "/token", "SlackSigningSecretParameter": "/se
 LINKS, SIGN_ON = {**SLACK, "SlackReviewLinks": "ENABLED"}, {"ConsoleIssuer": ISSUER, "ConsoleDecisions": "ENABLED"}
 IN_SLACK, WITH_ROLE = {"slack": [{"team": "T1", "user": "U1"}]}, {"iam": [{"account": NUMBER, "role": "works"}]}
 SIGNS_IN, ON_GITHUB = {"oidc": [{"issuer": ISSUER, "subject": "1"}]}, {"forge": [{"host": "github.com", "user": 1}]}
-EVERYTHING = {"workspaces": ["*"], "actions": ["read", "propose", "approve", "administer"]}
+EVERYTHING = {"everywhere": True, "workspaces": [], "ended": False, "actions": ["read", "propose", "approve", "administer"]}
 BESIDE = {"beside": {"bucket": "b", "key": "k", "region": REGION}, "pull_requests": {"repository": REPOSITORY}}
 
 
@@ -38,8 +38,8 @@ def workspace(name="shop", told=None, **spec):
 def access(stack, bob, grant=EVERYTHING, signers=None):
     """Alice has the CLI and all permissions."""
     principals = [{"spec": {"person": "alice", **WITH_ROLE}}, {"spec": {"person": "bob", **bob}}]
-    grants = [{"spec": {"person": "alice", **EVERYTHING}}, {"spec": ({} if "group" in grant else {"person": "bob"}) | grant}]
-    return Access(STACK | stack, principals, [{"id": "team", "spec": {"members": ["bob"]}}], grants, lambda iam: iam["role"] == "works", signers or {})
+    permissions = [{"people": ["alice"], **EVERYTHING}, {"people": ["bob"], **EVERYTHING, **grant}]
+    return Access(STACK | stack, principals, permissions, lambda iam: iam["role"] == "works", signers or {})
 
 
 @pytest.mark.parametrize(("stack", "bob", "spec", "places"), [
@@ -56,9 +56,9 @@ def test_a_place_needs_the_switch_the_workspace_and_the_account(stack, bob, spec
 
 
 @pytest.mark.parametrize(("bob", "grant", "understaffed"), [
-    ({}, {"group": "team", "namespaces": ["shop"]}, ["data"]), ({}, {"workspaces": ["ws-data"], "until": "2999-01-01"}, ["shop"]),
-    ({}, {"workspaces": ["*"], "until": "2020-01-31T17:00:00Z"}, ["data", "shop"]), ({"bot": True}, {"workspaces": ["*"]}, ["data", "shop"]),
-    ({}, {"workspaces": ["*"], "actions": ["read", "propose"]}, ["data", "shop"]), ({}, {"workspaces": ["*"], "actions": ["approve"]}, ["data", "shop"])])
+    ({}, {"everywhere": False, "workspaces": ["ws-shop"]}, ["data"]), ({}, {"everywhere": False, "workspaces": ["ws-data"]}, ["shop"]),
+    ({}, {"ended": True}, ["data", "shop"]), ({"bot": True}, {}, ["data", "shop"]),
+    ({}, {"actions": ["read", "propose"]}, ["data", "shop"]), ({}, {"actions": ["approve"]}, ["data", "shop"])])
 def test_only_a_current_grant_of_a_person_counts_and_only_in_its_workspaces(bob, grant, understaffed):
     found = access({}, WITH_ROLE | bob, {"actions": ["read", "approve"], **grant})
     assert Survey.of(found, [workspace(name).document for name in ("shop", "data")], None).understaffed == understaffed

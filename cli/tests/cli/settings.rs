@@ -592,3 +592,35 @@ fn how_a_workspace_stands_is_told_with_the_commands_that_are_needed_in_their_ord
     }
     assert!(!said.out.contains('\u{9b}'), "what somebody wrote into a state steers no terminal");
 }
+
+#[test]
+fn a_list_of_grants_resolves_groups_namespaces_and_ends() {
+    let (shop, data) = (workspace_id().to_string(), "ws-00000000000000aa");
+    let document = |kind, id: &str, spec| Document { kind, id: id.to_owned(), spec, ..workspace() };
+    let grant = |id, spec| document(DocumentKind::Grant, id, spec);
+    let grants = vec![
+        grant("a", json!({"group": "team", "namespaces": ["shop"], "actions": ["approve"]})),
+        grant("b", json!({"person": "ana", "workspaces": [data], "actions": ["read"], "until": "2999-01-01"})),
+        grant("c", json!({"person": "ana", "workspaces": ["*"], "actions": ["read"], "until": "2020-01-31T17:00:00Z"})),
+        grant("d", json!({"person": "ana", "workspaces": ["*"], "actions": ["read"], "of_a_later_release": true})),
+    ];
+    let groups = vec![document(DocumentKind::Group, "team", json!({"members": ["ben", "cleo"]}))];
+    let workspaces = vec![workspace(), Document { id: data.to_owned(), namespace: "data".to_owned(), ..workspace() }];
+    let gate = Gate::answering(move |request, _| {
+        let documents = match request.path() {
+            "/v1/grants" => grants.clone(),
+            "/v1/groups" => groups.clone(),
+            _ => workspaces.clone(),
+        };
+        ok(&DocumentsAnswer { documents, cursor: None, revision: None })
+    });
+
+    let listed = gate.run(&["--json", "grant", "list"]).json();
+    assert_eq!(listed["documents"].as_array().unwrap().len(), 4);
+    let expected = json!([
+        {"grant": "a", "people": ["ben", "cleo"], "actions": ["approve"], "everywhere": false, "workspaces": [shop], "ended": false},
+        {"grant": "b", "people": ["ana"], "actions": ["read"], "everywhere": false, "workspaces": [data], "ended": false},
+        {"grant": "c", "people": ["ana"], "actions": ["read"], "everywhere": true, "workspaces": [], "ended": true},
+    ]);
+    assert_eq!(listed["permissions"], expected);
+}

@@ -4,6 +4,7 @@
 use plangate_api::{Document, DocumentAnswer, DocumentsAnswer, ErrorCode};
 use plangate_files::document_file::DocumentFile;
 use plangate_records::settings::DocumentKind;
+use serde::Serialize;
 
 use super::edit;
 use crate::api::Api;
@@ -18,7 +19,15 @@ use crate::settings::changed_document_view::name;
 use crate::settings::deletion_view;
 use crate::settings::document_view;
 use crate::settings::document_write::{report, write};
+use crate::settings::permissions::{self, Permission};
 use crate::settings::workspace_names::WorkspaceNames;
+
+/// The output of `grant list --json`.
+#[derive(Serialize)]
+struct GrantList {
+    documents: Vec<Document>,
+    permissions: Vec<Permission>,
+}
 
 /// Runs a command about documents of a kind.
 pub(crate) fn documents(
@@ -54,7 +63,10 @@ pub(crate) fn list(api: &Api<'_>, console: &Console, kind: DocumentKind) -> Resu
         DocumentKind::Workspace => workspaces_with_status(api)?,
         kind => all(api, kind)?,
     };
-    if console.json {
+    if console.json && kind == DocumentKind::Grant {
+        let permissions = permissions::resolve(api, &documents, clock::now()?)?;
+        console.out_json(&GrantList { documents, permissions })?;
+    } else if console.json {
         console.out_json(&DocumentsAnswer { documents, cursor: None, revision: None })?;
     } else if documents.is_empty() {
         console.note(&format!("there are no {} that you are allowed to read", kind.plural()));
