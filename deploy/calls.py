@@ -4,6 +4,7 @@ import argparse
 import collections
 import contextlib
 import dataclasses
+import json
 import re
 import subprocess
 import sys
@@ -98,8 +99,10 @@ def note_command(name: str, done: subprocess.CompletedProcess[str], seconds: flo
     """Takes a command of the CLI, with the reason of its error."""
     reason = re.search(r'"reason": ?"([a-z-]+)"', done.stdout)
     code = "OK" if done.returncode == 0 else reason[1] if reason else f"exit-{done.returncode}"
-    for cause in causes.in_log(done.stderr):
-        note(cause)
+    with contextlib.suppress(ValueError):  # a command with invalid arguments prints no JSON
+        match json.loads(done.stdout) if done.returncode else None:
+            case {"error": {"call": dict(call)}}:
+                note(causes.of_fields(call))
     # The installer asks for documents to learn whether they exist.
     note(Cause(f"plangate:{name}", "OK" if code == "not-found" else code), seconds)
 

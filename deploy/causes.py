@@ -1,6 +1,11 @@
-"""Why a call of another service has failed. An answer can quote the request, and so a secret: only the fields of `Cause` leave it."""
+"""Why a call of another service has failed. An answer can quote the request, and so a secret: only the fields of `Cause` leave it.
+
+The CLI, the functions and the runner report their causes as fields. Only the errors of the installer's own calls are classified here, because most of those
+calls come before there is a CLI to ask.
+"""
 
 import dataclasses
+import json
 import re
 import socket
 import ssl
@@ -23,9 +28,6 @@ ACTIONS = {"s3:HeadBucket": "s3:ListBucket", "s3:ListObjectsV2": "s3:ListBucket"
            "s3:PutBucketEncryption": "s3:PutEncryptionConfiguration", "s3:PutPublicAccessBlock": "s3:PutBucketPublicAccessBlock",
            "s3:GetPublicAccessBlock": "s3:GetBucketPublicAccessBlock", "s3:PutBucketLifecycleConfiguration": "s3:PutLifecycleConfiguration",
            "lambda:Invoke": "lambda:InvokeFunction"}
-# How the functions and the runner log a failed call (shared/core/base/src/outside_call.rs).
-LOGGED = re.compile(rf"(?P<operation>[\w-]+:\w+) failed with (?P<code>[\w.]+)(?:; (?P<action>[\w-]+:\w+)(?: on (?P<resource>arn:\S+))? is denied"
-                    rf"(?: by the (?P<policy>{'|'.join(POLICIES)}))?)?(?:; request (?P<request>{NAME}))?")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -88,9 +90,24 @@ def of_resource(kind: str, reason: str) -> Cause:
     return of_answer(kind, "AccessDenied" if is_denied else code[1] if code else "Failed", reason, request[1] if request else None)
 
 
-def in_log(text: str) -> list[Cause]:
-    """The failed calls in a log of the functions or the runner."""
-    return list(dict.fromkeys(Cause(**found.groupdict()) for found in LOGGED.finditer(text)))
+def of_fields(fields: dict[str, Any]) -> Cause:
+    """The cause in the `call` of an error of the CLI, or of a line in the runner's log."""
+    return Cause(fields["operation"], fields["code"], fields.get("action"), fields.get("resource"), fields.get("policy"), fields.get("request"))
+
+
+def in_log(line: str) -> Cause | None:
+    """The failed call that a line in the log of the functions or the runner reports."""
+    try:
+        fields = json.loads(line)
+    except ValueError:  # Lambda's own lines are plain text
+        return None
+    match fields:
+        case {"call": dict(call)}:
+            return of_fields(call)
+        case {"target": "plangate::calls", "level": "WARN"}:
+            # `request` is the request that the function was serving.
+            return of_fields(fields | {"request": fields.get("outside_request")})
+    return None
 
 
 def fault(error: BaseException) -> str | None:

@@ -165,6 +165,7 @@ impl<'a> Api<'a> {
             200..300 | 412 => Ok(()),
             status => Err(CliError::Upload {
                 status,
+                call: response.call.as_ref().map(|call| Box::new(call.into())),
                 message: response.call.map(|call| call.to_string()).unwrap_or_default(),
             }),
         }
@@ -370,7 +371,8 @@ fn refusal(response: &Response) -> CliError {
     if let (Some(reason), Some(message)) = (text("/error/reason"), text("/error/message")) {
         return CliError::UnknownRefusal { status, reason, message };
     }
-    let message = gateway_cause(response);
+    let cause = response.call.as_ref().filter(|call| call.denial.is_some() || call.advice().is_some());
+    let message = cause.map_or_else(|| status_name(response), OutsideCall::to_string);
     let next = match status {
         401 | 403 => {
             "check your AWS credentials, your execute-api:Invoke permission, the region and this machine's clock"
@@ -380,7 +382,7 @@ fn refusal(response: &Response) -> CliError {
         _ => "check PLANGATE_API and the version of this CLI",
     };
     let next = response.call.as_ref().and_then(OutsideCall::advice).unwrap_or(next);
-    CliError::RequestRefused { status, message, next }
+    CliError::RequestRefused { status, message, call: cause.map(|call| Box::new(call.into())), next }
 }
 
 fn presigned(address: &str) -> Result<Uri, CliError> {
@@ -392,11 +394,8 @@ fn origin(uri: &Uri) -> String {
     format!("{}://{}", uri.scheme_str().unwrap_or_default(), uri.authority().map_or("", |authority| authority.as_str()))
 }
 
-/// What can be told of a refusal by API Gateway: its cause, or else the name of its status.
-fn gateway_cause(response: &Response) -> String {
-    if let Some(call) = response.call.as_ref().filter(|call| call.denial.is_some() || call.advice().is_some()) {
-        return call.to_string();
-    }
+/// The message of API Gateway, if that is only the name of its status. Any other can quote the request.
+fn status_name(response: &Response) -> String {
     let name = http::StatusCode::from_u16(response.status).ok().and_then(|status| status.canonical_reason());
     http_client::gateway_message(&response.body).filter(|message| Some(message.as_str()) == name).unwrap_or_default()
 }

@@ -6,7 +6,7 @@ use aws_sdk_s3::error::{ProvideErrorMetadata, SdkError};
 use plangate_api::{ApiErrorBody, ErrorCode};
 use plangate_aws::failed_call;
 use plangate_base::digest::Digest;
-use plangate_base::outside_call::{ConnectionFault, OutsideCall};
+use plangate_base::outside_call::{ConnectionFault, FailedCall, OutsideCall};
 use plangate_bundle::BundleError;
 use plangate_files::FileError;
 use plangate_files::document_file::DocumentFile;
@@ -50,6 +50,8 @@ pub(crate) enum CliError {
         status: u16,
         /// The cause, if AWS names one.
         message: String,
+        /// The call, if `message` is about it.
+        call: Option<Box<FailedCall>>,
         /// What to do next.
         next: &'static str,
     },
@@ -78,6 +80,8 @@ pub(crate) enum CliError {
         place: String,
         /// The service's code of the error, if it has named one.
         code: Option<String>,
+        /// The call, if `detail` is about it.
+        call: Option<Box<FailedCall>>,
         /// How it failed.
         detail: String,
         /// What to do next.
@@ -121,6 +125,8 @@ pub(crate) enum CliError {
         status: u16,
         /// The error code of S3.
         message: String,
+        /// The call that `message` is about.
+        call: Option<Box<FailedCall>>,
     },
     /// The state of a workspace was not written.
     #[error("the state was not written: {0}; see docs/guides/migrate-by-hand.md")]
@@ -266,7 +272,7 @@ impl CliError {
 
     /// The error for a response of a store that cannot be used.
     pub(crate) fn unusable_response(place: &str, detail: &str) -> Self {
-        Self::Store { place: place.to_owned(), code: None, detail: detail.to_owned(), next: "try again" }
+        Self::Store { place: place.to_owned(), code: None, call: None, detail: detail.to_owned(), next: "try again" }
     }
 
     /// The error for a failed request to a store.
@@ -278,13 +284,14 @@ impl CliError {
     pub(crate) fn store_with<E: ProvideErrorMetadata>(place: &str, error: &SdkError<E>, advice: &'static str) -> Self {
         let call = failed_call(error);
         let advice = call.as_ref().and_then(OutsideCall::advice).unwrap_or(advice);
-        let detail = match (call, error) {
+        let detail = match (&call, error) {
             (Some(call), _) => call.to_string(),
             (None, SdkError::TimeoutError(_)) => "the request timed out".to_owned(),
             (None, SdkError::DispatchFailure(_)) => "no AWS credentials, or a role that you cannot assume".to_owned(),
             (None, _) => "an unreadable response".to_owned(),
         };
-        Self::Store { place: place.to_owned(), code: error.code().map(str::to_owned), detail, next: advice }
+        let call = call.as_ref().map(|call| Box::new(call.into()));
+        Self::Store { place: place.to_owned(), code: error.code().map(str::to_owned), call, detail, next: advice }
     }
 
     /// Adds the line to the API's refusal of a document.
@@ -358,6 +365,15 @@ impl CliError {
         match self {
             Self::Refused(body) => Some(body),
             Self::Following { error, .. } => error.refusal(),
+            _ => None,
+        }
+    }
+
+    /// The call of another service that the message names.
+    pub(crate) fn call(&self) -> Option<&FailedCall> {
+        match self {
+            Self::RequestRefused { call, .. } | Self::Store { call, .. } | Self::Upload { call, .. } => call.as_deref(),
+            Self::Following { error, .. } => error.call(),
             _ => None,
         }
     }

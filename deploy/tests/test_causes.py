@@ -3,8 +3,8 @@
 import contextlib
 import dataclasses
 import json
-import re
 import socket
+import subprocess
 import threading
 from unittest import mock
 
@@ -13,11 +13,13 @@ import pytest
 
 from deploy import DeployError, calls, causes, errors, gate, optional_parts, tls
 from deploy.install import report, steps, subjects
-from deploy.prove.checks.functions import TABLE_DENIED
+from deploy.prove.checks.functions import table_denial
 from deploy.settings import Settings
 
 PLANTED = "hunter2hunter2"
 DENIAL = f"User: {PLANTED} is not authorized to perform: kms:Decrypt on resource: arn:aws:kms:eu-west-1:111122223333:key/1 with an explicit deny in a "
+CALL = {"operation": "dynamodb:Query", "code": "AccessDeniedException", "action": "kms:Decrypt", "resource": "arn:aws:x", "policy": None, "request": "R1"}
+OF_FUNCTION = CALL | {"target": "plangate::calls", "level": "WARN", "request": "of the caller", "outside_request": "R1"}
 NAME_FORM, ID_FORM, OTHER = "repo:acme/shop", "repo:acme@7/shop@10", "repo:acme@7/shop@11"
 
 
@@ -61,15 +63,26 @@ def test_a_denial_has_its_action_resource_policy_and_request(tmp_path, policy):
     call, = entry["calls"]
     assert call | {"time": ""} == {"operation": "ssm:PutParameter", "code": "AccessDeniedException", "action": "kms:Decrypt", "request": "R1", "time": ""}
     assert entry["advice"] in message and "key/1" not in json.dumps(entry)
-    assert causes.in_log(message)[0].policy == policy
+    assert calls.steps[-1].failures[-1].cause.policy == policy
 
 
 def test_prove_advises_weaker_isolation_only_if_the_function_s_own_policy_denies_the_table():
     def advises(action, policy):
-        return bool(re.search(TABLE_DENIED, str(causes.Cause("dynamodb:Query", "AccessDeniedException", action, "arn:aws:x", policy, "R1"))))
+        return bool(table_denial(json.dumps(OF_FUNCTION | {"action": action, "policy": policy})))
 
     assert [policy for policy in (*causes.POLICIES, None) if advises("dynamodb:Query", policy)] == ["identity-based policy", None]
     assert not advises("kms:Decrypt", "identity-based policy")
+
+
+def test_the_logs_and_the_cli_report_a_cause_as_fields():
+    cause = causes.Cause("dynamodb:Query", "AccessDeniedException", "kms:Decrypt", "arn:aws:x", None, "R1")
+    lines = [OF_FUNCTION, {"message": "of the runner", "call": CALL}, OF_FUNCTION | {"level": "DEBUG"}, {"message": str(cause)}]
+    assert [causes.in_log(line) for line in (*map(json.dumps, lines), "START RequestId: 1")] == [cause, cause, None, None, None]
+
+    calls.begin("people")
+    for printed in (json.dumps({"error": {"reason": "no-answer", "call": CALL}}), ""):
+        calls.note_command("prices", subprocess.CompletedProcess([], 1, printed, ""), 0)
+    assert [each.cause for each in calls.steps[-1].failures] == [cause, *(causes.Cause("plangate:prices", code) for code in ("no-answer", "exit-1"))]
 
 
 def test_any_other_text_of_aws_stays_out(tmp_path):

@@ -39,7 +39,7 @@ def await_press(account: Account, gate: str, run: str) -> None:
 def failed_calls(account: Account, gate: str, since: float) -> list[Cause]:
     """The denials and the failed connections of the functions and the runner."""
     lines = [line for group in ("functions", "runner") for line in _logged(account, f"/{gate}/{group}", since, '"failed with"') or []]
-    return [each for each in causes.in_log("\n".join(lines)) if each.action or each.code in causes.FAULTS]
+    return [each for each in dict.fromkeys(map(causes.in_log, lines)) if each and (each.action or each.code in causes.FAULTS)]
 
 
 def _logged(account: Account, group: str, since: float, pattern: str) -> list[str] | None:

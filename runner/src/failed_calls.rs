@@ -7,17 +7,17 @@ use plangate_base::outside_call::OutsideCall;
 /// The last ones are kept, because they have ended the phase.
 const KEPT: usize = 10;
 
-static LINES: Mutex<Vec<String>> = Mutex::new(Vec::new());
+static CALLS: Mutex<Vec<OutsideCall>> = Mutex::new(Vec::new());
 
 pub(crate) fn note(call: &OutsideCall) {
-    let mut lines = LINES.lock().unwrap_or_else(PoisonError::into_inner);
-    if lines.len() == KEPT {
-        lines.remove(0);
+    let mut calls = CALLS.lock().unwrap_or_else(PoisonError::into_inner);
+    if calls.len() == KEPT {
+        calls.remove(0);
     }
-    lines.push(format!("plangate: {call}"));
+    calls.push(call.clone());
 }
 
-/// The lines since the last call.
-pub(crate) fn take() -> Vec<String> {
-    std::mem::take(&mut LINES.lock().unwrap_or_else(PoisonError::into_inner))
+/// Takes those that were noted since the last time.
+pub(crate) fn take() -> Vec<OutsideCall> {
+    std::mem::take(&mut CALLS.lock().unwrap_or_else(PoisonError::into_inner))
 }

@@ -36,6 +36,7 @@ use rustix::process::DumpableBehavior;
 use crate::config::Config;
 use crate::environment::Invocation;
 use crate::error::{Result, RunnerError, io};
+use crate::log::LogStream as _;
 use crate::log::printed::Printed;
 use crate::stop::Stop;
 use crate::task::{Task, run};
@@ -101,7 +102,9 @@ fn task() -> Result<ExitCode> {
         out: Box::new(printed()),
     });
     // What has failed after the log was stored, or before it began.
-    let _ = failed_calls::take().iter().try_for_each(|line| writeln!(printed(), "{line}"));
+    for call in &failed_calls::take() {
+        let _ = printed().failed_call(&format!("plangate: {call}"), Some(call.into()));
+    }
     let receipt = receipt?;
     let is_awaited = invocation.task_token.is_some() || invocation.ahead.is_some();
     let waits_for_end = is_awaited && receipt.is_some_and(|receipt| !receipt.resumes_run());

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::io::Write;
 use std::path::Path;
 
-use plangate_base::outside_call::Denial;
+use plangate_base::outside_call::{Denial, FailedCall, OutsideCall};
 use plangate_records::protocol::log_parts::MAX_PARTS;
 use plangate_secrets::SensitiveText;
 use plangate_secrets::log::{Masker, MessageFilter};
@@ -22,9 +22,22 @@ const LAST_LINE: usize = 160;
 /// Errors and warnings are held back up to this many bytes. Those after them are left out.
 const HELD_BYTES: usize = 16 * 1024 * 1024;
 
+/// Where a log is printed.
+pub trait LogStream: Write + Send {
+    /// Prints a line about a failed call. A stream of plain text leaves the fields out.
+    ///
+    /// # Errors
+    /// The stream cannot be written.
+    fn failed_call(&mut self, line: &str, _fields: Option<FailedCall>) -> std::io::Result<()> {
+        writeln!(self, "{line}")
+    }
+}
+
+impl LogStream for std::io::Sink {}
+
 /// A log that is printed and kept.
 pub struct Log {
-    out: Box<dyn Write + Send>,
+    out: Box<dyn LogStream>,
     /// The first part.
     kept: Vec<u8>,
     /// The other parts, on disk.
@@ -56,7 +69,7 @@ impl std::fmt::Debug for Log {
 
 impl Log {
     /// A log that prints to `out` and keeps one part of at most `limit` bytes.
-    pub fn new(out: Box<dyn Write + Send>, limit: u64) -> Self {
+    pub fn new(out: Box<dyn LogStream>, limit: u64) -> Self {
         let limit = usize::try_from(limit).unwrap_or(usize::MAX);
         let (masker, filter) = Default::default();
         Self { out, kept: Vec::new(), overflow: None, limit, lost: 0, masker, held: None, denials: Vec::new(), filter }
@@ -140,6 +153,16 @@ impl Log {
         }
     }
 
+    /// Takes a failed call, which is also printed as fields.
+    pub(crate) fn failed_call(&mut self, call: &OutsideCall) {
+        let line = format!("plangate: {call}");
+        let masked = self.masker.mask(&line);
+        // The fields repeat the line, so they would show what the masker has redacted.
+        let fields = (masked == line).then(|| call.into());
+        let _ = self.out.failed_call(&masked, fields);
+        self.keep(&masked);
+    }
+
     fn keep(&mut self, line: &str) {
         let is_first = self.parts() == 1 && self.lost == 0;
         if is_first && self.kept.len() + line.len() < self.limit.saturating_sub(LAST_LINE) {
@@ -189,6 +212,28 @@ mod tests {
 
     fn log(limit: u64) -> Log {
         Log::new(Box::new(std::io::sink()), limit)
+    }
+
+    #[test]
+    fn a_failed_call_is_printed_as_fields_unless_it_has_a_secret() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        let mut log = Log::new(Box::new(printed::Printed::new(file.reopen().unwrap(), |_| None)), 1000);
+        log.learn([&Secret::new("hunter2hunter2".to_owned())]);
+        for key in ["order", "hunter2hunter2"] {
+            let message = format!("not authorized to perform: s3:GetObject on resource: arn:aws:s3:::b/{key}");
+            let call = OutsideCall::answered("s3:GetObject", 403, |_| None, std::time::Duration::ZERO);
+            log.failed_call(&call.with_error(Some("AccessDenied"), &message));
+        }
+        log.text("next");
+
+        let text = std::fs::read_to_string(file.path()).unwrap();
+        let lines: Vec<serde_json::Value> = text.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+        assert_eq!(lines[0]["call"]["resource"], "arn:aws:s3:::b/order");
+        assert_eq!((lines[1].get("call"), lines[2].get("call")), (None, None));
+        assert!(!text.contains("hunter2"), "{text}");
+        // What is read back from the stream is what is kept.
+        let read_back = plangate_records::protocol::printed::text(text.lines().map(str::to_owned));
+        assert_eq!(read_back, log.all().lines().collect::<Vec<_>>());
     }
 
     #[test]

@@ -4,7 +4,6 @@ mod ahead;
 pub(crate) mod identity;
 pub(crate) mod receipt_signature;
 
-use std::io::Write;
 use std::time::{Duration, Instant};
 
 use plangate_base::digest::Digest;
@@ -28,7 +27,7 @@ use crate::environment::Invocation;
 use crate::error::{Result, RunnerError};
 use crate::failed_calls;
 use crate::folder::Folder;
-use crate::log::Log;
+use crate::log::{Log, LogStream};
 use crate::order::{check, find};
 use crate::phase_context::{Evidence, PhaseContext, time_limit};
 use crate::phases::apply::{Outcome, apply};
@@ -57,7 +56,7 @@ pub struct Task<'t> {
     /// How long to wait before asking again for what must be told; doubled each time.
     pub retry_pause: Duration,
     /// Where the log is printed.
-    pub out: Box<dyn Write + Send>,
+    pub out: Box<dyn LogStream>,
 }
 
 /// Runs the task and gives the receipt that it has written. A task that was started ahead writes none unless it gets the order.
@@ -121,7 +120,7 @@ pub fn run(task: Task<'_>) -> Result<Option<Receipt>> {
     // A call that has failed without ending the phase would only alarm.
     let failed_calls = failed_calls::take();
     if let Some(error) = &result.failure {
-        failed_calls.iter().for_each(|line| log.text(line));
+        failed_calls.iter().for_each(|call| log.failed_call(call));
         log.text(&format!("plangate: failed: {error}"));
     }
     let failure = result.failure.as_ref().map(|error| {

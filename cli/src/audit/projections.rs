@@ -124,8 +124,8 @@ impl Bucket {
                 Ok(text) => *place = Some(text.into_bytes()),
                 Err(CliError::Store { code: Some(code), .. }) if code == "NoSuchKey" => {}
                 // S3 may also refuse a missing object, because auditors can list only parts of the bucket.
-                Err(CliError::Store { place, code, detail, next }) => {
-                    return Err(CliError::Store { place: format!("{place}/{key}"), code, detail, next });
+                Err(CliError::Store { place, code, call, detail, next }) => {
+                    return Err(CliError::Store { place: format!("{place}/{key}"), code, call, detail, next });
                 }
                 Err(error) => return Err(error),
             }

@@ -136,3 +136,15 @@ fn a_refusal_of_the_gateway_keeps_its_cause_and_no_other_text() {
         assert!(calls.contains(in_call) && error.contains(in_error) && !said.err.contains("hunter2"), "{said:?}");
     }
 }
+
+#[test]
+fn a_json_error_has_the_fields_of_the_denied_call() {
+    let message = "User: hunter2 is not authorized to perform: execute-api:Invoke on resource: arn:aws:execute-api:::a with an explicit deny in a service control policy";
+    let body = serde_json::json!({ "message": message }).to_string();
+    let gate = Gate::answering(move |_, _| Reply::new(403, body.clone()).with("x-amzn-requestid", "R1"));
+    let expected = serde_json::json!({
+        "operation": "plangate:GET:whoami", "code": "403", "action": "execute-api:Invoke",
+        "resource": "arn:aws:execute-api:::a", "policy": "service control policy", "request": "R1",
+    });
+    assert_eq!(gate.run(&["--json", "whoami"]).json()["error"]["call"], expected);
+}

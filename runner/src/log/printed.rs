@@ -4,9 +4,12 @@
 use std::io::{self, Write};
 
 use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::outside_call::FailedCall;
 use plangate_base::types::Phase;
 use plangate_records::protocol::ahead::phase_of_task;
 use plangate_records::protocol::printed::PrintedLine;
+
+use crate::log::LogStream;
 
 /// How many bytes of a line are printed as one: the agent cuts what is longer than 16 KiB, and JSON may take six for one.
 const PIECE: usize = 2_500;
@@ -17,6 +20,8 @@ const LONGEST: usize = 64 * 1024;
 pub(crate) struct Printed<W> {
     out: W,
     line: Vec<u8>,
+    /// The failed call that `line` is about.
+    call: Option<FailedCall>,
     run: Option<RunId>,
     workspace: Option<WorkspaceId>,
     phase: Option<Phase>,
@@ -29,6 +34,7 @@ impl<W: Write> Printed<W> {
         Self {
             out,
             line: Vec::new(),
+            call: None,
             run: read("PLANGATE_RUN").parse().ok(),
             workspace: read("PLANGATE_WORKSPACE").parse().ok(),
             phase: phase_of_task(&read("PLANGATE_PHASE")),
@@ -46,6 +52,7 @@ impl<W: Write> Printed<W> {
                 workspace: self.workspace.clone(),
                 phase: self.phase,
                 message: piece.to_owned(),
+                call: self.call.take(),
                 goes_on: !rest.is_empty(),
             };
             let line = serde_json::to_string(&line).map_err(io::Error::other)?;
@@ -54,6 +61,13 @@ impl<W: Write> Printed<W> {
                 return self.out.flush();
             }
         }
+    }
+}
+
+impl<W: Write + Send> LogStream for Printed<W> {
+    fn failed_call(&mut self, line: &str, fields: Option<FailedCall>) -> io::Result<()> {
+        self.call = fields;
+        writeln!(self, "{line}")
     }
 }
 

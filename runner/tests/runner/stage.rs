@@ -64,6 +64,8 @@ pub(crate) struct Stage {
 #[derive(Clone, Default)]
 pub(crate) struct Printed(Arc<Mutex<Vec<u8>>>);
 
+impl plangate_runner::log::LogStream for Printed {}
+
 impl Write for Printed {
     fn write(&mut self, bytes: &[u8]) -> std::io::Result<usize> {
         self.0.lock().unwrap().write(bytes)

@@ -20,7 +20,7 @@ def test_the_log_names_the_action_and_a_run_succeeds_once_it_is_allowed(world, w
 
     def named():
         lines = [*logged.lines(world, since), *logged.lines(world, since, "/plangate/runner")]
-        return next((each for each in causes.in_log("\n".join(line.get("message", "") for line in lines)) if each.action == action), None)
+        return next((each for each in map(causes.in_log, map(json.dumps, lines)) if each and each.action == action), None)
 
     def approve(run):
         if run.wait("awaiting_approval", "failed").status != "failed":

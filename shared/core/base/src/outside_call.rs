@@ -60,6 +60,31 @@ pub struct OutsideCall {
     pub time: Duration,
 }
 
+/// What the message about a failed [`OutsideCall`] says, as fields for programs.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FailedCall {
+    operation: String,
+    code: String,
+    action: Option<String>,
+    resource: Option<String>,
+    policy: Option<String>,
+    request: Option<String>,
+}
+
+impl From<&OutsideCall> for FailedCall {
+    fn from(call: &OutsideCall) -> Self {
+        let denial = call.denial.as_ref();
+        Self {
+            operation: call.operation.clone(),
+            code: call.code.clone(),
+            action: denial.map(|denial| denial.action.clone()),
+            resource: denial.and_then(|denial| denial.resource.clone()),
+            policy: denial.and_then(|denial| denial.policy.clone()),
+            request: call.request.clone(),
+        }
+    }
+}
+
 /// What AWS says that it has denied.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -173,7 +198,6 @@ impl OutsideCall {
     }
 }
 
-/// The installer reads this form back from the logs of a sample run.
 impl fmt::Display for OutsideCall {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} failed with {}", self.operation, self.code)?;

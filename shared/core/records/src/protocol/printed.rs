@@ -1,6 +1,7 @@
 //! The output of a runner's task: JSON lines that name the run. [`text`] converts them to plain text.
 
 use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::outside_call::FailedCall;
 use plangate_base::types::Phase;
 use serde::{Deserialize, Serialize};
 
@@ -19,6 +20,9 @@ pub struct PrintedLine {
     pub phase: Option<Phase>,
     /// The text.
     pub message: String,
+    /// The failed call that the text is about.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub call: Option<FailedCall>,
     /// Whether the line continues in the next one.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub goes_on: bool,
