@@ -1,10 +1,12 @@
 //! What the APIs of both forges share: redirects on the same host, temporary failures and pages.
 
+use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use http::header::{ACCEPT, AUTHORIZATION, CONTENT_TYPE, ETAG, HeaderMap, IF_NONE_MATCH, LINK, LOCATION, RETRY_AFTER};
+use http::request::Builder;
 use http::{HeaderValue, Method, Uri};
-use plangate_http::{Client, SendError, SendErrorKind, Token, address};
+use plangate_http::{Client, Response, SendError, SendErrorKind, Token, WorkstationClient, address};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -21,15 +23,40 @@ const REDIRECTS: usize = 3;
 pub(crate) const PAGE: usize = 100;
 
 /// The most pages of a list. Longer lists are refused, because a part of them could lead to a wrong decision.
-const PAGES: usize = 50;
+pub(crate) const PAGES: usize = 50;
 
 /// The API of a forge.
 #[derive(Debug, Clone)]
 pub(crate) struct Api {
-    client: Client,
+    transport: Transport,
     base: String,
     accept: &'static str,
     version: Option<(&'static str, &'static str)>,
+}
+
+#[derive(Debug, Clone)]
+enum Transport {
+    Function(Client),
+    /// Has the proxy and the certificate authorities of a CI job's machine.
+    Job {
+        client: Arc<WorkstationClient>,
+        within: Duration,
+    },
+}
+
+impl Transport {
+    fn send(&self, head: Builder, body: Option<String>) -> Result<Response, CallError> {
+        let invalid = |_| CallError::never("invalid_request");
+        let sent = match (self, body) {
+            (Self::Function(client), None) => client.send("forge", head, ()),
+            (Self::Function(client), Some(body)) => client.send("forge", head, body),
+            (Self::Job { client, within }, None) => client.send_to_any(head.body(()).map_err(invalid)?, None, *within),
+            (Self::Job { client, within }, Some(body)) => {
+                client.send_to_any(head.body(body).map_err(invalid)?, None, *within)
+            }
+        };
+        sent.map_err(unanswered)
+    }
 }
 
 /// A request. The path begins with a slash and follows the address of the API.
@@ -79,6 +106,11 @@ impl Request {
         self
     }
 
+    /// Whether sending it twice has the effect of sending it once.
+    pub(crate) fn is_idempotent(&self) -> bool {
+        self.method != Method::POST
+    }
+
     /// The path, if the request only reads.
     pub(crate) fn read_path(&self) -> Option<&str> {
         (self.method == Method::GET).then_some(&self.path)
@@ -108,21 +140,33 @@ impl Api {
             return Err(ClientError::Address(base.to_owned()));
         }
         let base = base.trim().trim_end_matches('/').to_owned();
-        Ok(Self { client: Client::new(within), base, accept, version })
+        Ok(Self { transport: Transport::Function(Client::new(within)), base, accept, version })
+    }
+
+    /// The API that a git host names to its own CI job. A server in a private network can be without TLS.
+    pub(crate) fn of_job(base: &str, version: Option<(&'static str, &'static str)>, within: Duration) -> Self {
+        let transport = Transport::Job { client: Arc::default(), within };
+        Self { transport, base: base.to_owned(), accept: "application/json", version }
+    }
+
+    /// The method and the URL of a request, without its query.
+    pub(crate) fn describe(&self, request: &Request) -> String {
+        let line = format!("{} {}{}", request.method, self.base, request.path);
+        line.split('?').next().unwrap_or_default().to_owned()
     }
 
     /// Gets an answer with any status, on a thread of its own, because the client blocks.
     pub(crate) async fn exchange(&self, token: &Token, request: Request) -> Result<Answer, CallError> {
         let (api, token) = (self.clone(), token.clone());
-        let answer = tokio::task::spawn_blocking(move || api.follow(&token, &request)).await;
+        let answer = tokio::task::spawn_blocking(move || api.follow(Some(&token.bearer()), &request)).await;
         answer.unwrap_or_else(|_| Err(CallError::later("no_answer")))
     }
 
     /// Repeats the request at the address to which the forge has moved the repository. Both forges want the same method and body there.
-    fn follow(&self, token: &Token, request: &Request) -> Result<Answer, CallError> {
+    pub(crate) fn follow(&self, authorization: Option<&HeaderValue>, request: &Request) -> Result<Answer, CallError> {
         let mut address = format!("{}{}", self.base, request.path);
         for _ in 0..=REDIRECTS {
-            let answer = self.once(token, request, &address)?;
+            let answer = self.once(authorization, request, &address)?;
             if !matches!(answer.status, 301 | 302 | 307 | 308) {
                 return Ok(answer);
             }
@@ -134,23 +178,21 @@ impl Api {
         Err(CallError::never("too_many_redirects"))
     }
 
-    fn once(&self, token: &Token, request: &Request, address: &str) -> Result<Answer, CallError> {
-        let mut head = http::Request::builder()
-            .method(request.method.clone())
-            .uri(address)
-            .header(AUTHORIZATION, token.bearer())
-            .header(ACCEPT, self.accept);
+    fn once(&self, authorization: Option<&HeaderValue>, request: &Request, address: &str) -> Result<Answer, CallError> {
+        let mut head = http::Request::builder().method(request.method.clone()).uri(address).header(ACCEPT, self.accept);
+        if let Some(authorization) = authorization {
+            head = head.header(AUTHORIZATION, authorization);
+        }
         if let Some((name, value)) = self.version {
             head = head.header(name, value);
         }
         if let Some(tag) = &request.tag {
             head = head.header(IF_NONE_MATCH, tag);
         }
-        let sent = match &request.body {
-            None => self.client.send("forge", head, ()),
-            Some(body) => self.client.send("forge", head.header(CONTENT_TYPE, "application/json"), body.to_string()),
-        };
-        let response = sent.map_err(unanswered)?;
+        if request.body.is_some() {
+            head = head.header(CONTENT_TYPE, "application/json");
+        }
+        let response = self.transport.send(head, request.body.as_ref().map(Value::to_string))?;
         let (status, headers) = (response.status(), response.headers().clone());
         let body = response.read(ANSWER_LIMIT).map_err(unanswered)?;
         Ok(Answer { status, body, address: address.to_owned(), headers })
@@ -204,7 +246,7 @@ impl Answer {
 
     /// Whether the list goes on after this page, which has so many entries. Both forges send a link to the next page. GitHub sends no links if
     /// one page is enough.
-    fn has_next(&self, entries: usize) -> bool {
+    pub(crate) fn has_next(&self, entries: usize) -> bool {
         let links = self.headers.get(LINK).and_then(|links| links.to_str().ok());
         links.map_or(entries >= PAGE, |links| links.contains(r#"rel="next""#))
     }

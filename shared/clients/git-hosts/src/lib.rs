@@ -8,6 +8,7 @@ mod github;
 mod gitlab;
 mod history;
 mod http;
+pub mod job;
 mod moment;
 mod rate_limits;
 mod status;

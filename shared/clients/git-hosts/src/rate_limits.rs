@@ -98,7 +98,7 @@ impl Seen {
         let doubled = FIRST_PAUSE.saturating_mul(2_u32.saturating_pow(*refusals)).min(LONGEST_PAUSE);
         *refusals += 1;
 
-        let pause = named_pause(answer, now).unwrap_or(doubled);
+        let pause = named_pause(answer, now).and_then(|seconds| seconds.try_into().ok()).unwrap_or(doubled);
         if !is_write || quota.is_some_and(|quota| quota.remaining == 0) {
             return Some(RateLimit::Requests.error(pause));
         }
@@ -132,6 +132,11 @@ impl Api {
     }
 }
 
+/// The seconds to wait, if a limit has refused the request.
+pub(crate) fn requested_pause(answer: &Answer) -> Option<u64> {
+    is_limited(answer).then(|| named_pause(answer, now()).unwrap_or(FIRST_PAUSE.into()))
+}
+
 fn is_limited(answer: &Answer) -> bool {
     match answer.status {
         429 => true,
@@ -145,10 +150,10 @@ fn is_limited(answer: &Answer) -> bool {
     }
 }
 
-fn named_pause(answer: &Answer, now: u64) -> Option<u32> {
+fn named_pause(answer: &Answer, now: u64) -> Option<u64> {
     let until = |name| answer.number(name).map(|reset| reset.saturating_sub(now).max(1));
     let reset = if answer.number("x-ratelimit-remaining") == Some(0) { until("x-ratelimit-reset") } else { None };
-    answer.number("retry-after").or(reset).or_else(|| until("ratelimit-reset"))?.try_into().ok()
+    answer.number("retry-after").or(reset).or_else(|| until("ratelimit-reset"))
 }
 
 fn seconds_until(time: u64, now: u64) -> Option<u32> {

@@ -6,6 +6,7 @@ mod github;
 mod github_webhook;
 mod gitlab;
 mod gitlab_webhook;
+mod job;
 mod limits;
 mod server;
 mod trees;
