@@ -53,7 +53,7 @@ ready: prerequisites
 review: ONLY_NEEDS := rust
 review: prerequisites ## show the findings and the redacted diff of the plan in PLAN; needs only Rust and a C compiler. OPTIONS="--help" lists more options
 	@test -n "$${PLAN:-}$${OPTIONS:-}" || { echo "error: name a plan: make review PLAN=examples/second-policy/plan.json" >&2; exit 2; }
-	@cargo build --locked --profile quick --package plangate-review
+	@cargo build --locked --profile quick --package plangate-review --no-default-features
 	@plans=("$${PLAN:-}"); [ -e "$${plans[0]}" ] || plans=($${PLAN:+$${PLAN/#\~/$$HOME}}); \
 		"$${CARGO_TARGET_DIR:-target}/quick/plangate-review" $(OPTIONS) $${plans[@]+"$${plans[@]}"}
 

@@ -1,9 +1,11 @@
-"""The programs of `python3 -m local.tools judges`."""
+"""The programs of `python3 -m local.tools judges`, and a stand-in for `plangate-review`."""
 
 import os
+import shlex
 
 import pytest
 
+from local.deploy import binary
 from local.tools import JUDGES
 
 
@@ -17,3 +19,10 @@ def judge(name: str) -> str:
 def with_judges(path: str) -> str:
     """A value for PATH with which the programs find each other."""
     return os.pathsep.join([str(JUDGES / "prefix/bin"), path, str(JUDGES / "bin")])
+
+
+def review_binary() -> bytes:
+    """A script for `plangate-review`, which `make build` leaves out. It starts the one that PLANGATE_REVIEW names, or else the CLI."""
+    if installed := os.environ.get("PLANGATE_REVIEW"):
+        return f'#!/bin/sh\nexec {shlex.quote(installed)} "$@"\n'.encode()
+    return f'#!/bin/sh\n[ "$*" = "ci review" ] || set -- review "$@"\nexec {shlex.quote(str(binary("plangate", "dev")))} "$@"\n'.encode()

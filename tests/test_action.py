@@ -63,7 +63,8 @@ def test_the_job_of_gitlab_asks_for_its_identity_and_holds_no_secret():
 
 
 def test_what_the_jobs_set_is_what_the_script_reads():
-    script = "".join(file.read_text() for file in (ROOT / "ci").glob("*.py"))
+    files = [*(ROOT / "ci").glob("*.py"), *(file for file in (ROOT / "cli/ci/src").rglob("*.rs") if file.name != "tests.rs")]
+    script = "".join(file.read_text().partition("\nmod tests {")[0] for file in files)
     read = set(re.findall(r'"((?:PLANGATE|AWS)_[A-Z_]+)"', script))
     action = yaml.safe_load((ROOT / "action.yml").read_text())
     job = yaml.safe_load((ROOT / "ci/gitlab.yml").read_text())[".plangate"]

@@ -55,8 +55,8 @@ def test_the_tree_of_the_architecture_has_every_directory_and_crate():
         drawn.append("/".join(path))
     files = [file.split("/") for file in subprocess.check_output(["git", "ls-files"], cwd=ROOT, text=True).splitlines() if file[0] != "."]
     real = {"/".join(file[:depth]) for file in files for depth in range(1, min(len(file), 4 if file[0] == "shared" else 2))}
-    assert sorted(drawn) == sorted(real | {"cli/review"})
-    assert [each.removeprefix("shared/") for each in drawn if each.count("/") == 1 and each != "cli/review"] == LAYERS
+    assert sorted(drawn) == sorted(real | {"cli/ci", "cli/review"})
+    assert [each.removeprefix("shared/") for each in drawn if each.count("/") == 1 and not each.startswith("cli/")] == LAYERS
     assert [each.removeprefix("shared/core/") for each in drawn if each.startswith("shared/core/")] == CORE
 
 
@@ -82,6 +82,23 @@ def test_only_crates_that_call_aws_compile_its_sdk(packages):
     with_aws = {"plangate", "plangate-aws", "plangate-faults", "plangate-functions", "plangate-runner", "plangate-test-lookups"}
     others = [f"--package={package['name']}" for package in packages if package["name"] not in with_aws]
     assert [crate for crate, _ in resolve_features(ROOT, others, "normal,build,dev") if crate.startswith("aws-")] == []
+
+
+def test_the_offline_review_has_nothing_that_opens_a_connection(packages):
+    def crates(*options):
+        return {crate.split()[0] for crate, _ in resolve_features(ROOT, ["--package=plangate-review", *options], "normal")}
+
+    clients = {"ureq", "rustls", "tokio"}
+    assert clients <= crates() and not clients & crates("--no-default-features"), "only the feature `ci` may bring a client"
+    users = subprocess.check_output(["git", "grep", "-lE", 'plangate_ci|feature = "ci"', "--", "cli/review/src"], cwd=ROOT, text=True)
+    assert users.split() == ["cli/review/src/main.rs"]
+
+    by_name, reached, waiting = {package["name"]: package for package in packages}, set(), ["plangate-review"]
+    while waiting:
+        reached.add(name := waiting.pop())
+        waiting += {each["name"] for each in by_name[name]["dependencies"] if "path" in each and not each["kind"] and not each["optional"]} - reached
+    sockets = re.compile(r"\b(TcpStream|UdpSocket|UnixStream|ToSocketAddrs)\b")
+    assert [name for name in reached if sockets.search(rust_source(pathlib.Path(by_name[name]["manifest_path"]).with_name("src")))] == []
 
 
 @pytest.mark.slow

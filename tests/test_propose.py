@@ -1,4 +1,4 @@
-"""ci/propose.py with a program in place of `plangate`, which answers what a test needs."""
+"""ci/propose.py and `plangate ci propose`. A program takes the place of every other command, and answers what a test needs."""
 
 import json
 import os
@@ -9,6 +9,7 @@ import sys
 import pytest
 
 from e2e.pipelines import BOT, Forge
+from local.deploy import binary
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 RUN = "run-01arz3ndektsv4rrffq69g5fav"
@@ -19,6 +20,8 @@ MARKER = "<!-- plangate ws-1 -->"
 PROGRAM = f"""#!{sys.executable}
 import json, os, pathlib, sys
 here = pathlib.Path(__file__).parent
+if sys.argv[1] in ("--version", "ci"):
+    os.execv(here / "real", sys.argv)
 with open(here / "calls", "a") as calls:
     calls.write(json.dumps([sys.argv[1:], dict(os.environ)]) + "\\n")
 if "--markdown" in sys.argv:
@@ -52,6 +55,7 @@ class Job:
         self.folder, self.forge = folder, forge
         (folder / "plangate").write_text(PROGRAM)
         (folder / "plangate").chmod(0o755)
+        (folder / "real").symlink_to(binary("plangate", "dev"))
         (folder / "event.json").write_text(json.dumps({"pull_request": {"number": 12}}))
 
     def run(self, *statuses: tuple[int, str], **environment: str) -> tuple[int, str]:

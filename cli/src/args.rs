@@ -228,6 +228,9 @@ pub(crate) enum Command {
     /// Show the findings and redacted diff of a local plan, offline
     #[command(after_help = plangate_review::HELP)]
     Review(ReviewArguments),
+    /// Run the job of a GitHub or GitLab pipeline, which takes its settings from environment variables
+    #[command(subcommand)]
+    Ci(plangate_ci::Job),
     /// Download AWS's list prices into a file, for the cost estimate of `review --prices`
     Prices(PricesArguments),
     /// Print the changes in a plan JSON file, with secrets redacted

@@ -66,6 +66,21 @@ Environment:
 Run `plangate COMMAND --help` for details about a command.";
 
 impl Exit {
+    /// The exit with this number. Any other number is an error.
+    pub(crate) const fn from_code(code: u8) -> Self {
+        match code {
+            0 => Self::Success,
+            2 => Self::Usage,
+            3 => Self::Refused,
+            4 => Self::Failed,
+            5 => Self::Rejected,
+            6 => Self::Expired,
+            7 => Self::Canceled,
+            8 => Self::Waiting,
+            _ => Self::Error,
+        }
+    }
+
     /// The exit code after a run was followed until `status`.
     pub(crate) const fn of(status: Status) -> Self {
         match status {

@@ -14,14 +14,17 @@ SHIPPED_BUILDS = {
 }
 # Accepted differences, as "crate/feature": why the tests still prove the shipped binary.
 EXCEPTIONS: dict[str, str] = {}
-# `plangate-review` has to build quickly, so it does without shared/support/workspace-hack and its HTTP and TLS crates.
+# `plangate-review` has to build quickly, so it does without shared/support/workspace-hack.
 REVIEW_BUILD = {"`cargo install` of plangate-review": ["--package", "plangate-review"]}
 REVIEW_EXCEPTIONS = dict.fromkeys([
-    "clap/unstable-ext", "clap_builder/unstable-ext", "crypto-common/getrandom", "crypto-common/rand_core", "digest/mac", "getrandom/std",
+    "clap/unstable-ext", "clap_builder/unstable-ext", "crypto-common/getrandom", "crypto-common/rand_core", "getrandom/std",
     "getrandom/sys_rng", "getrandom/wasm_js", "hashbrown/default-hasher", "hashbrown/inline-more", "hybrid-array/alloc", "hybrid-array/subtle",
     "hybrid-array/zeroize", "once_cell/default",
     "regex-automata/dfa-search", "rustix/pty", "similar/text", "smallvec/const_new",
     "bstr/default", "bstr/unicode", "form_urlencoded/default", "url/serde", "block-buffer/zeroize", "digest/zeroize", "sha2/zeroize",
+    "ctutils/subtle", "hmac/zeroize", "httparse/default", "httparse/std", "subtle/const-generics", "subtle/default", "subtle/i128", "subtle/std",
+    "tokio/bytes", "tokio/default", "tokio/fs", "tokio/io-util", "tokio/libc", "tokio/mio", "tokio/net", "tokio/process", "tokio/rt-multi-thread",
+    "tokio/signal-hook-registry", "tokio/socket2", "tracing/log", "tracing-core/default",
 ], "it adds API or picks an equivalent implementation, so a use of it would not compile")
 
 

@@ -4,7 +4,6 @@ import json
 import os
 import pathlib
 import re
-import shlex
 import shutil
 import subprocess
 import sys
@@ -13,10 +12,10 @@ import pytest
 
 from ci.install import write_program
 from deploy import dist, package
-from local.deploy import binary
 from tests.e2e.actions import recipe
 from tests.e2e.gitlab_ci import TEAM, gitlab_ci, write_pipeline
 from tests.e2e.pipelines import Forge
+from tests.programs import review_binary
 
 SECRET = "planted-walnut-kettle"
 READABLE = ["a-constant", "through-a-module", "from-a-local"]
@@ -26,8 +25,7 @@ READABLE = ["a-constant", "through-a-module", "from-a-local"]
 def shell(tmp_path):
     """Runs a command in a copy of the configuration, with both engines on PATH."""
     mirror = os.environ.get("PLANGATE_PROVIDER_MIRROR") or pytest.skip("PLANGATE_PROVIDER_MIRROR is not set: use `make test-real`")
-    command = [installed] if (installed := os.environ.get("PLANGATE_REVIEW")) else [str(binary("plangate", "dev")), "review"]
-    write_program(tmp_path / "bin/plangate-review", f'#!/bin/sh\nexec {shlex.join(command)} "$@"\n'.encode())
+    write_program(tmp_path / "bin/plangate-review", review_binary())
     for name, variable in [("tofu", "ENGINE"), ("terraform", "TERRAFORM"), ("terragrunt", "TERRAGRUNT")]:
         (tmp_path / "bin" / name).symlink_to(os.environ[f"PLANGATE_{variable}"])
     shutil.copytree(pathlib.Path(__file__).with_name("review"), tmp_path / "app")

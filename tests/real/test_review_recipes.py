@@ -11,9 +11,9 @@ import pytest
 import yaml
 
 from ci.install import write_program
-from local.deploy import binary
 from tests.e2e.actions import ROOT, Runner, expand, recipe, recipes
 from tests.e2e.pipelines import Forge
+from tests.programs import review_binary
 
 SECRET = "planted-walnut-kettle"
 KEY = "0123456789abcdef" * 4
@@ -55,7 +55,7 @@ def forge():
 def new_runner(request, tmp_path, forge):
     """The recipes say `tofu`, which is each engine in turn."""
     mirror = os.environ.get("PLANGATE_PROVIDER_MIRROR") or pytest.skip("PLANGATE_PROVIDER_MIRROR is not set: use `make test-real`")
-    write_program(tmp_path / "bin/plangate-review", f'#!/bin/sh\nexec {binary("plangate", "dev")} review "$@"\n'.encode())
+    write_program(tmp_path / "bin/plangate-review", review_binary())
     for name, variable in [("tofu", request.param), ("terragrunt", "TERRAGRUNT")]:
         (tmp_path / "bin" / name).symlink_to(os.environ[f"PLANGATE_{variable}"])
     (tmp_path / "repo").mkdir()

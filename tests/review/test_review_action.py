@@ -165,6 +165,15 @@ def test_a_binary_that_writes_no_report_is_refused(new_runner, tmp_path):
     assert not (runner.workspace / "out.sarif").exists()
 
 
+@pytest.mark.parametrize(("name", "inputs"), [("plangate-review", {"plans": "my app"}), ("plangate", {"plans": "my app"}), ("plangate", {})])
+def test_a_binary_without_the_jobs_is_refused_with_its_version(new_runner, tmp_path, name, inputs):
+    (tmp_path / name).write_text(f'#!/bin/sh\necho "{name} 0.8.1 (revision 4f2c)"\n')
+    (tmp_path / name).chmod(0o755)
+    runner = new_runner()
+    assert runner.action(inputs | {"cli": str(tmp_path / name)}).code == 1
+    assert "0.9 or later" in runner.log and "0.8.1" in runner.log
+
+
 def test_code_scanning_gets_a_deletion_at_the_configuration_although_the_job_fails(new_runner):
     runner = new_runner()
     change = {"actions": ["delete"], "before": {"identifier": "orders", "skip_final_snapshot": True}, "after": None}

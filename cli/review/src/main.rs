@@ -24,6 +24,12 @@ fn main() -> ExitCode {
         return exit;
     }
 
+    // Both words are needed, because `ci` alone is a directory with plans.
+    #[cfg(feature = "ci")]
+    if std::env::args_os().skip(1).eq(["ci", "review"]) {
+        return ExitCode::from(plangate_ci::run(plangate_ci::Job::Review, plangate_ci::Binary::Review));
+    }
+
     let cli = Cli::parse();
     ExitCode::from(plangate_review::run(&cli.arguments, cli.json) as u8)
 }

@@ -25,7 +25,7 @@ const GROUPS: [(&str, &[&str]); 7] = [
     ("Access", &["whoami", "grant", "principal", "group", "people"]),
     ("Operations", &["freeze", "unfreeze", "gate", "break-glass", "purge-bundle", "slack"]),
     ("Audit", &["audit", "annotate"]),
-    ("Tools", &["prices", "project", "bundle", "conformance", "completions", "man"]),
+    ("Tools", &["ci", "prices", "project", "bundle", "conformance", "completions", "man"]),
 ];
 
 const EXAMPLE: &str = "  plangate review tfplan            # review a local plan; needs no setup
