@@ -8,7 +8,7 @@
     python3 -m local.tools terraform    a current Terraform, as target/tools/terraform/terraform
     python3 -m local.tools oldest       the oldest Terraform and OpenTofu that plangate runs, in target/tools/oldest-*
     python3 -m local.tools conftest     Conftest, as target/tools/conftest/conftest
-    python3 -m local.tools judges       gitlab-ci-local, zizmor, openapi-python-client and Helm, in target/tools/judges/bin
+    python3 -m local.tools judges       act, gitlab-ci-local, zizmor, openapi-python-client and Helm, in target/tools/judges/bin
     python3 -m local.tools descriptions GitHub's descriptions of its API and webhooks, and the SARIF schema, in target/tools/github
     python3 -m local.tools mdbook       mdBook, as target/tools/mdbook/mdbook
     python3 -m local.tools shellcheck   ShellCheck, as target/tools/shellcheck/shellcheck
@@ -107,7 +107,7 @@ MERMAID_PACKAGE = ("11.17.2", "28302a2f6bd556bfd223acff76a1fd511bcc9e6f1cac1bad9
 # The same for gitlab-ci-local.
 GITLAB_CI_LOCAL = ("4.75.1", "fb1165eafff80c2a9eaf05a3e392f2558b5db7daa747b61d83450e18fb549bb8")
 # gitlab-ci-local needs Node.js and rsync. Helm renders templates with the same Go libraries as Atlantis, of which there is no package.
-JUDGE_PACKAGES = ["nodejs=26.10.0", "rsync=3.4.4", "kubernetes-helm=4.2.0"]
+JUDGE_PACKAGES = ["nodejs=26.10.0", "rsync=3.4.4", "kubernetes-helm=4.2.0", "act=0.2.87"]
 
 
 class ToolError(Exception):
@@ -233,14 +233,14 @@ def install_judges() -> None:
     pins = json.dumps([str(JUDGES), sys.version, GITLAB_CI_LOCAL, JUDGE_PACKAGES, requirements.read_text()])
     if _has(JUDGES, pins):
         return
-    print(f"installing gitlab-ci-local, zizmor, openapi-python-client and Helm into {JUDGES}", file=sys.stderr)
+    print(f"installing act, gitlab-ci-local, zizmor, openapi-python-client and Helm into {JUDGES}", file=sys.stderr)
     # In place, because neither kind of environment can be moved.
     shutil.rmtree(JUDGES, ignore_errors=True)
     subprocess.run([sys.executable, "-m", "venv", JUDGES], check=True)
     options = ["--quiet", "--no-compile", "--disable-pip-version-check", "--require-hashes", "--only-binary", ":all:"]
     subprocess.run([JUDGES / "bin/pip", "install", *options, "-r", requirements], check=True)
     prefix = _from_conda_forge(JUDGES, JUDGE_PACKAGES)
-    for name in ("node", "rsync", "helm"):
+    for name in ("node", "rsync", "helm", "act"):
         (JUDGES / "bin" / name).symlink_to(prefix / "bin" / name)
 
     version, digest = GITLAB_CI_LOCAL

@@ -99,7 +99,7 @@ NEEDS_REAL_TOOLS = (
     "tests/e2e/engines/test_target_account_module.py", "tests/e2e/engines/test_terraform.py", "tests/e2e/terragrunt/",
     "tests/e2e/pull-requests/test_real_provider.py", "tests/manual/test_terragrunt_guide.py", "tests/real/",
     "tests/e2e/pull-requests/test_gitlab_jobs.py", "tests/e2e/api/test_generated_client.py", "deploy/tests/test_connect_repository.py",
-    "deploy/tests/test_pipelines_judged.py")
+    "deploy/tests/test_pipelines_judged.py", "tests/e2e/pull-requests/test_job_tokens.py")
 
 
 def find_test_files() -> list[str]:
