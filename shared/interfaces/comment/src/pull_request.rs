@@ -23,7 +23,7 @@ use crate::facts::{fact_row, fold_comparisons, is_unfolded, settings_line, summa
 use crate::first_screen::{self, FirstScreen};
 use crate::markdown::{code, length, link, sentences, take_fitting};
 
-/// The hidden beginning. `ci/propose.py` replaces the comment that begins with its first line. This is also the case for a comment about
+/// The hidden beginning. `plangate ci` replaces the comment that begins with its first line. This is also the case for a comment about
 /// one run, which an earlier release has written.
 const MARKER: &str = "<!-- plangate\npull request -->\n";
 
