@@ -28,7 +28,7 @@ def test_no_token_of_the_job_reaches_the_engine_a_provider_git_or_the_log(tmp_pa
 
         if host == "github":
             code, log = job.on_github({"folder": str(app), "plans": "tfplan"})
-            assert "output verdict=routine" in log, log
+            assert "output verdict=needs-review" in log and "output severity=none" in log, log
         else:
             code, log = job.on_gitlab({"variables": {"PLANGATE_FOLDER": str(app), "PLANGATE_PLANS": "tfplan"}, "script": [f"python3 {ROOT}/ci/review.py"]})
 
