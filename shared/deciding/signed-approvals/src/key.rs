@@ -1,13 +1,13 @@
-//! SSH public keys.
+//! SSH public keys. `ssh-key` reads them, and this file limits their types, sizes and forms.
 
 use std::fmt;
 use std::str::FromStr;
 
 use base64::Engine as _;
-use base64::engine::general_purpose::{STANDARD, STANDARD_NO_PAD};
-use ring::digest::{SHA256, digest};
-
-use crate::ssh::Reader;
+use base64::engine::general_purpose::STANDARD;
+use ssh_key::HashAlg;
+use ssh_key::encoding::Decoder;
+use ssh_key::public::KeyData;
 
 /// The largest public key in bytes: RSA with 8192 bits.
 const KEY_LIMIT: usize = 2048;
@@ -32,43 +32,38 @@ pub enum KeyError {
     Short,
 }
 
-/// What a signature is verified with.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Material {
-    Ed25519 { point: Vec<u8> },
-    P256 { point: Vec<u8> },
-    P384 { point: Vec<u8> },
-    Rsa { modulus: Vec<u8>, exponent: Vec<u8> },
-}
-
 /// An SSH public key of a supported type. Its text has no comment.
 #[derive(Clone, PartialEq, Eq)]
 pub struct PublicKey {
     kind: &'static str,
     /// The binary form, which contains the type too.
     blob: Vec<u8>,
-    pub(crate) material: Material,
-    /// The application of a security key. Other keys have none.
-    pub(crate) application: Option<Vec<u8>>,
+    pub(crate) key: ssh_key::PublicKey,
 }
 
 impl PublicKey {
-    /// Reads the binary form.
-    pub(crate) fn of_blob(blob: &[u8]) -> Result<Self, KeyError> {
+    fn from_blob(blob: Vec<u8>) -> Result<Self, KeyError> {
         if blob.len() > KEY_LIMIT {
             return Err(KeyError::Malformed);
         }
-        let mut reader = Reader(blob);
-        let name = reader.string().ok_or(KeyError::Malformed)?;
+        let name = Decoder::from_bytes(&blob).and_then(|mut decoder| decoder.read_string_bytes_ref());
+        let name = name.map_err(|_| KeyError::Malformed)?;
         let kind = KINDS.iter().find(|kind| kind.as_bytes() == name).ok_or(KeyError::Unsupported)?;
-        let (material, application) = fields(kind, &mut reader).ok_or(KeyError::Malformed)?;
-        if let Material::Rsa { modulus, .. } = &material {
+        let key = ssh_key::PublicKey::from_bytes(&blob).map_err(|_| KeyError::Malformed)?;
+
+        // With a second form, one key could be listed for two people.
+        if is_compressed(key.key_data()) || key.to_bytes().ok().as_ref() != Some(&blob) {
+            return Err(KeyError::Malformed);
+        }
+        if let Some(rsa) = key.key_data().rsa() {
+            // `key_size` rounds up to whole bytes.
+            let modulus = rsa.n().as_bytes();
             let zeros = modulus.first().map_or(0, |first| first.leading_zeros() as usize);
             if modulus.len() * 8 - zeros < RSA_BITS {
                 return Err(KeyError::Short);
             }
         }
-        Ok(Self { kind, blob: blob.to_vec(), material, application })
+        Ok(Self { kind, blob, key })
     }
 
     /// The type, such as `ssh-ed25519`.
@@ -78,12 +73,12 @@ impl PublicKey {
 
     /// The fingerprint, as `ssh-keygen -l` shows it: `SHA256:…`.
     pub fn fingerprint(&self) -> String {
-        fingerprint(&self.blob)
+        self.key.fingerprint(HashAlg::Sha256).to_string()
     }
 
     /// Whether the private key is in a security key, which must be touched for each signature.
-    pub const fn is_of_security_key(&self) -> bool {
-        self.application.is_some()
+    pub fn is_of_security_key(&self) -> bool {
+        self.kind.starts_with("sk-")
     }
 }
 
@@ -97,33 +92,14 @@ const KINDS: [&str; 6] = [
     "sk-ecdsa-sha2-nistp256@openssh.com",
 ];
 
-/// What follows the type in the binary form.
-fn fields(kind: &str, reader: &mut Reader<'_>) -> Option<(Material, Option<Vec<u8>>)> {
-    let mut point = |curve: Option<&str>, length| {
-        if let Some(curve) = curve {
-            (reader.string()? == curve.as_bytes()).then_some(())?;
-        }
-        let point = reader.string()?;
-        // The uncompressed form of ECDSA begins with a 4.
-        let has_form = point.len() == length && (curve.is_none() || point.first() == Some(&4));
-        has_form.then(|| point.to_vec())
+/// Whether an ECDSA key has another form than the uncompressed one, which begins with a 4.
+fn is_compressed(key: &KeyData) -> bool {
+    let point = match key {
+        KeyData::Ecdsa(key) => key.as_sec1_bytes(),
+        KeyData::SkEcdsaSha2NistP256(key) => key.ec_point().as_bytes(),
+        _ => return false,
     };
-    let material = match kind {
-        "ssh-ed25519" | "sk-ssh-ed25519@openssh.com" => Material::Ed25519 { point: point(None, 32)? },
-        "ecdsa-sha2-nistp384" => Material::P384 { point: point(Some("nistp384"), 97)? },
-        "ssh-rsa" => {
-            let exponent = reader.positive()?.to_vec();
-            Material::Rsa { exponent, modulus: reader.positive()?.to_vec() }
-        }
-        _ => Material::P256 { point: point(Some("nistp256"), 65)? },
-    };
-    let application = if kind.starts_with("sk-") { Some(reader.string()?.to_vec()) } else { None };
-    reader.end()?;
-    Some((material, application))
-}
-
-pub(crate) fn fingerprint(blob: &[u8]) -> String {
-    format!("SHA256:{}", STANDARD_NO_PAD.encode(digest(&SHA256, blob)))
+    point.first() != Some(&4)
 }
 
 impl FromStr for PublicKey {
@@ -133,7 +109,7 @@ impl FromStr for PublicKey {
     fn from_str(text: &str) -> Result<Self, KeyError> {
         let mut words = text.split_ascii_whitespace();
         let (Some(kind), Some(blob)) = (words.next(), words.next()) else { return Err(KeyError::Malformed) };
-        let key = Self::of_blob(&STANDARD.decode(blob).map_err(|_| KeyError::Malformed)?)?;
+        let key = Self::from_blob(STANDARD.decode(blob).map_err(|_| KeyError::Malformed)?)?;
         if text.contains(['\n', '\r']) || key.kind != kind { Err(KeyError::Malformed) } else { Ok(key) }
     }
 }

@@ -9,7 +9,6 @@ mod key;
 mod list;
 mod revocation;
 mod signature;
-mod ssh;
 mod statement;
 #[cfg(any(test, feature = "test-keys"))]
 pub mod test_keys;

@@ -1,20 +1,16 @@
 //! SSH signatures, as `ssh-keygen -Y sign` writes them. OpenSSH describes the format in its file PROTOCOL.sshsig.
+//!
+//! `ssh-key` reads and verifies them. It does not check that a security key was touched.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use ring::digest::{SHA256, SHA512, digest};
-use ring::signature::{
-    ECDSA_P256_SHA256_FIXED, ECDSA_P384_SHA384_FIXED, ED25519, RSA_PKCS1_2048_8192_SHA256, RSA_PKCS1_2048_8192_SHA512,
-    RsaPublicKeyComponents, UnparsedPublicKey,
-};
+use ssh_key::encoding::{Decode as _, Decoder, Encode as _};
+use ssh_key::{Algorithm, HashAlg, SshSig};
 
-use crate::key::{Material, PublicKey, fingerprint};
-use crate::ssh::{Reader, write_string};
+use crate::key::PublicKey;
 
 /// The largest signature as text: RSA with 8192 bits needs 3 KB.
 const SIGNATURE_LIMIT: usize = 4096;
-
-const MAGIC: &[u8] = b"SSHSIG";
 
 /// The flag of a security key that was touched for this signature.
 const USER_PRESENT: u8 = 1;
@@ -48,22 +44,7 @@ pub enum SignatureError {
 }
 
 /// A signature that has the right form. It is not verified yet.
-pub(crate) struct Signature {
-    /// The key that it claims to be of, in binary form.
-    key: Vec<u8>,
-    namespace: Vec<u8>,
-    hash: Hash,
-    algorithm: Vec<u8>,
-    data: Vec<u8>,
-    /// The flags and the counter of a security key.
-    touch: Option<[u8; 5]>,
-}
-
-#[derive(Clone, Copy)]
-enum Hash {
-    Sha256,
-    Sha512,
-}
+pub(crate) struct Signature(SshSig);
 
 impl Signature {
     pub(crate) fn parse(text: &str) -> Result<Self, SignatureError> {
@@ -74,26 +55,16 @@ impl Signature {
         if text.len() > SIGNATURE_LIMIT {
             return None;
         }
+        // The PEM reader of `ssh-key` needs lines of one width, which a pasted signature may have lost.
         let body = text.trim_ascii().strip_prefix("-----BEGIN SSH SIGNATURE-----")?;
         let body = body.strip_suffix("-----END SSH SIGNATURE-----")?;
         let bytes = STANDARD.decode(body.split_ascii_whitespace().collect::<String>()).ok()?;
-        let mut reader = Reader(&bytes);
-        let is_version_1 = reader.bytes(MAGIC.len())? == MAGIC && reader.number()? == 1;
-        let key = reader.string()?.to_vec();
-        let namespace = reader.string()?.to_vec();
-        let has_no_reserved = reader.string()?.is_empty();
-        let hash = match reader.string()? {
-            b"sha256" => Hash::Sha256,
-            b"sha512" => Hash::Sha512,
-            _ => return None,
-        };
-        let mut signature = Reader(reader.string()?);
-        reader.end()?;
-        let algorithm = signature.string()?.to_vec();
-        let data = signature.string()?.to_vec();
-        let touch = if algorithm.starts_with(b"sk-") { Some(signature.bytes(5)?.try_into().ok()?) } else { None };
-        signature.end()?;
-        (is_version_1 && has_no_reserved).then_some(Self { key, namespace, hash, algorithm, data, touch })
+        let signature = SshSig::decode(&mut Decoder::from_bytes(&bytes).ok()?).ok()?;
+
+        // This also refuses bytes after the end.
+        let is_canonical = signature.encode_vec().ok()? == bytes;
+        let is_version_1 = signature.version() == 1 && signature.reserved().is_empty();
+        (is_canonical && is_version_1).then_some(Self(signature))
     }
 
     /// Checks that the signature is one of `text` for `namespace`, with one of `keys`, and returns what belongs to that key.
@@ -103,83 +74,40 @@ impl Signature {
         text: &str,
         keys: impl IntoIterator<Item = (&'k PublicKey, T)>,
     ) -> Result<T, SignatureError> {
-        if self.namespace != namespace.as_bytes() {
+        if self.0.namespace() != namespace {
             return Err(SignatureError::Namespace { expected: namespace });
         }
-        let key = PublicKey::of_blob(&self.key).ok();
-        let found = key.and_then(|key| keys.into_iter().find(|(listed, _)| **listed == key));
-        let Some((key, owner)) = found else {
-            return Err(SignatureError::UnknownKey { fingerprint: fingerprint(&self.key) });
+        let claimed = self.0.public_key();
+        let Some((key, owner)) = keys.into_iter().find(|(listed, _)| listed.key.key_data() == claimed) else {
+            return Err(SignatureError::UnknownKey { fingerprint: claimed.fingerprint(HashAlg::Sha256).to_string() });
         };
-        let signed = self.signed_bytes(text);
-        let verified = match (&key.application, &self.touch) {
-            (None, None) => self.is_of(key, &signed),
-            (Some(application), Some(touch)) => {
-                let (application, text) = (digest(&SHA256, application), digest(&SHA256, &signed));
-                let is_of_key = self.is_of(key, &[application.as_ref(), touch, text.as_ref()].concat());
-                if is_of_key.is_some() && touch.first().is_none_or(|flags| flags & USER_PRESENT == 0) {
-                    return Err(SignatureError::NotTouched);
-                }
-                is_of_key
-            }
-            _ => None,
-        };
-        verified.map(|()| owner).ok_or(SignatureError::Wrong)
+
+        let signature = self.to_verifiable().ok_or(SignatureError::Wrong)?;
+        key.key.verify(namespace, text.as_bytes(), &signature).map_err(|_| SignatureError::Wrong)?;
+        if key.is_of_security_key() && !self.was_touched() {
+            return Err(SignatureError::NotTouched);
+        }
+        Ok(owner)
     }
 
-    /// What SSH signs instead of the text itself.
-    fn signed_bytes(&self, text: &str) -> Vec<u8> {
-        let (name, algorithm) = match self.hash {
-            Hash::Sha256 => ("sha256", &SHA256),
-            Hash::Sha512 => ("sha512", &SHA512),
-        };
-        let mut bytes = MAGIC.to_vec();
-        write_string(&mut bytes, &self.namespace);
-        write_string(&mut bytes, b"");
-        write_string(&mut bytes, name.as_bytes());
-        write_string(&mut bytes, digest(algorithm, text.as_bytes()).as_ref());
-        bytes
-    }
-
-    fn is_of(&self, key: &PublicKey, message: &[u8]) -> Option<()> {
-        let has_type = self.algorithm == key.kind().as_bytes();
-        match &key.material {
-            Material::Ed25519 { point } if has_type => {
-                UnparsedPublicKey::new(&ED25519, point).verify(message, &self.data).ok()
-            }
-            Material::P256 { point } if has_type => {
-                let signature = both_numbers(&self.data, 32)?;
-                UnparsedPublicKey::new(&ECDSA_P256_SHA256_FIXED, point).verify(message, &signature).ok()
-            }
-            Material::P384 { point } if has_type => {
-                let signature = both_numbers(&self.data, 48)?;
-                UnparsedPublicKey::new(&ECDSA_P384_SHA384_FIXED, point).verify(message, &signature).ok()
-            }
-            Material::Rsa { modulus, exponent } => {
-                let algorithm = match self.algorithm.as_slice() {
-                    b"rsa-sha2-256" => &RSA_PKCS1_2048_8192_SHA256,
-                    b"rsa-sha2-512" => &RSA_PKCS1_2048_8192_SHA512,
-                    _ => return None,
-                };
+    /// Returns `None` if the algorithm is not that of the key. For security keys, `ssh-key` does not compare them.
+    fn to_verifiable(&self) -> Option<SshSig> {
+        let key = self.0.public_key();
+        match (key.rsa(), self.0.algorithm()) {
+            (Some(rsa), algorithm @ Algorithm::Rsa { hash: Some(_) }) => {
                 // Some agents leave out zeros at the start.
-                let signature = padded(&self.data, modulus.len())?;
-                RsaPublicKeyComponents { n: modulus, e: exponent }.verify(algorithm, message, &signature).ok()
+                let number = self.0.signature_bytes();
+                let zeros = rsa.n().as_bytes().len().checked_sub(number.len())?;
+                let padded = ssh_key::Signature::new(algorithm, [vec![0; zeros].as_slice(), number].concat()).ok()?;
+                SshSig::new(key.clone(), self.0.namespace(), self.0.hash_alg(), padded).ok()
             }
+            (None, algorithm) if algorithm == key.algorithm() => Some(self.0.clone()),
             _ => None,
         }
     }
-}
 
-/// The two numbers of an ECDSA signature, each with `length` bytes.
-fn both_numbers(data: &[u8], length: usize) -> Option<Vec<u8>> {
-    let mut reader = Reader(data);
-    let (first, second) = (reader.positive()?, reader.positive()?);
-    reader.end()?;
-    Some([padded(first, length)?, padded(second, length)?].concat())
-}
-
-/// A number with zeros before it.
-fn padded(number: &[u8], length: usize) -> Option<Vec<u8>> {
-    let zeros = length.checked_sub(number.len())?;
-    Some([vec![0; zeros].as_slice(), number].concat())
+    /// The signature of a security key ends with its flags and four bytes of a counter.
+    fn was_touched(&self) -> bool {
+        matches!(self.0.signature_bytes(), [.., flags, _, _, _, _] if flags & USER_PRESENT != 0)
+    }
 }

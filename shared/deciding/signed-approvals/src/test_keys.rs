@@ -1,11 +1,11 @@
 //! Keys that sign in memory as `ssh-keygen -Y sign` does, for tests. Each number gives the same key every time.
+//!
+//! They share no code with `ssh-key`, which verifies their signatures, and which cannot sign as a security key.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use ring::digest::{SHA256, SHA512, digest};
 use ring::signature::{Ed25519KeyPair, KeyPair as _};
-
-use crate::ssh::write_string;
 
 /// An Ed25519 key.
 pub struct TestKey {
@@ -70,4 +70,10 @@ impl TestKey {
         }
         format!("-----BEGIN SSH SIGNATURE-----\n{}\n-----END SSH SIGNATURE-----\n", STANDARD.encode(all))
     }
+}
+
+/// Writes a string with its length before it (RFC 4251).
+pub(crate) fn write_string(out: &mut Vec<u8>, bytes: &[u8]) {
+    out.extend(u32::try_from(bytes.len()).unwrap_or(u32::MAX).to_be_bytes());
+    out.extend(bytes);
 }

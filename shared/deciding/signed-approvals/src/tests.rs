@@ -1,6 +1,7 @@
 //! Tests of the whole crate: with signatures of the real `ssh-keygen`, and with keys in memory.
 
 mod approvals;
+mod forms;
 mod lists;
 mod ssh_keygen;
 mod vectors;

@@ -5,7 +5,9 @@ use std::process::{Command, Output, Stdio};
 
 use plangate_base::digest::Digest;
 use plangate_records::protocol::approvers::ApproverKey;
+use ssh_key::SshSig;
 
+use super::forms::{rewritten, verify};
 use super::{NOW, Subject, at, first, sign};
 use crate::test_keys::TestKey;
 use crate::{APPROVAL_NAMESPACE, Approvers, ApproversSummary, PublicKey, SignedApproval};
@@ -52,4 +54,24 @@ fn ssh_keygen_accepts_the_signatures_of_the_keys_in_memory() {
         let verify = ["-Y", "verify", "-f", "signers", "-I", name, "-n", APPROVAL_NAMESPACE, "-s", "signature"];
         assert!(ssh_keygen(folder.path(), &verify).status.success(), "{name}");
     }
+}
+
+#[test]
+fn an_rsa_signature_counts_without_its_leading_zero() {
+    let folder = tempfile::tempdir().unwrap();
+    std::fs::write(folder.path().join("text"), "").unwrap();
+    // With this size, at least every fourth signature begins with a zero.
+    assert!(ssh_keygen(folder.path(), &["-q", "-t", "rsa", "-b", "2050", "-N", "", "-f", "key"]).status.success());
+    let key = std::fs::read_to_string(folder.path().join("key.pub")).unwrap().trim().parse().unwrap();
+
+    for text in (0..200).map(|number| number.to_string()) {
+        std::fs::write(folder.path().join("text"), &text).unwrap();
+        let signed = ssh_keygen(folder.path(), &["-q", "-Y", "sign", "-n", APPROVAL_NAMESPACE, "-f", "key"]);
+        let signature = SshSig::from_pem(signed.stdout).unwrap();
+        if let [0, shorter @ ..] = signature.signature_bytes() {
+            assert_eq!(verify(&rewritten(&signature, signature.algorithm(), shorter), &text, &key), Ok(()));
+            return;
+        }
+    }
+    panic!("no signature begins with a zero");
 }
