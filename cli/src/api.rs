@@ -8,7 +8,7 @@ pub(crate) mod parallel;
 pub(crate) mod parameters;
 pub(crate) mod random_ids;
 pub(crate) mod s3_object;
-mod sdk_connector;
+pub(crate) mod sdk_connector;
 pub(crate) mod settings;
 pub(crate) mod signer;
 mod upgrade_wait;

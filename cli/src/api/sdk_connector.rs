@@ -38,7 +38,7 @@ pub(super) fn http_client() -> SharedHttpClient {
 }
 
 /// Returns the network problem behind an error of the SDK, if there is one.
-pub(super) fn network_cause(error: &(dyn std::error::Error + 'static)) -> Option<String> {
+pub(crate) fn network_cause(error: &(dyn std::error::Error + 'static)) -> Option<String> {
     std::iter::successors(Some(error), |error| error.source())
         .find(|error| error.is::<Unreachable>())
         .map(ToString::to_string)

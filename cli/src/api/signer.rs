@@ -20,7 +20,7 @@ pub(crate) struct Signer {
     runtime: tokio::runtime::Runtime,
     provider: SharedCredentialsProvider,
     service: &'static str,
-    pub(crate) region: String,
+    region: String,
     cached: Mutex<Option<Credentials>>,
 }
 

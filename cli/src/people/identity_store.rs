@@ -1,21 +1,27 @@
 //! Reads users and groups from the identity store of IAM Identity Center.
 
-use std::time::{Duration, SystemTime};
+use std::error::Error;
+use std::time::Duration;
 
-use http::{Method, Request, Uri};
-use plangate_http::WorkstationClient;
+use aws_config::retry::RetryConfig;
+use aws_config::timeout::TimeoutConfig;
+use aws_credential_types::provider::error::CredentialsError;
+use aws_smithy_runtime_api::client::result::SdkError;
+use plangate_aws::{CallError, Names, Service, configured_endpoint};
+use plangate_http::address::is_protected;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
+use tokio::runtime::Runtime;
 
-use crate::api::signer::Signer;
-use crate::api::verbose::observe;
-use crate::api::{ATTEMPTS, pause};
+use crate::api::sdk_connector::network_cause;
+use crate::api::{ATTEMPTS, credentials};
 use crate::error::CliError;
 use crate::format::inert;
 
+const IDENTITY_STORE: Names = Names { id: "identitystore", host: "identitystore", target: "AWSIdentityStore" };
 const TIMEOUT: Duration = Duration::from_secs(30);
-const PAGE_BYTES: u64 = 16 * 1024 * 1024;
+const UNREADABLE: &str = "an unreadable response";
 
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "PascalCase")]
@@ -57,41 +63,46 @@ pub(super) struct Group {
 /// One identity store, read with the caller's credentials.
 pub(super) struct IdentityStore<'a> {
     id: &'a str,
-    address: Uri,
-    signer: Signer,
-    client: WorkstationClient,
+    region: String,
+    runtime: Runtime,
+    service: Service,
 }
 
 impl<'a> IdentityStore<'a> {
-    /// The store in the region of the credential chain, or at the endpoint that the variables of the AWS CLI name.
+    /// The store in the region of the credential chain, or at the endpoint that the settings of the AWS CLI name.
     pub(super) fn new(id: &'a str) -> Result<Self, CliError> {
-        let signer = Signer::from_chain("identitystore", None)?;
-        let domain = if signer.region.starts_with("cn-") { "amazonaws.com.cn" } else { "amazonaws.com" };
-        let named = ["AWS_ENDPOINT_URL_IDENTITYSTORE", "AWS_ENDPOINT_URL"]
-            .iter()
-            .find_map(|name| std::env::var(name).ok().filter(|url| !url.is_empty()));
-        let address = named.unwrap_or_else(|| format!("https://identitystore.{}.{domain}/", signer.region));
-        let address =
-            address.parse().map_err(|_| CliError::Usage(format!("`{}` is not a valid URL", inert(&address))))?;
-        Ok(Self { id, address, signer, client: WorkstationClient::default() })
+        let (runtime, config) = credentials::load(None)?;
+        let region = config.region().ok_or(CliError::NoRegion)?.to_string();
+        // The SDK would also use plain HTTP, on which anyone could add people to a group.
+        if let Some(url) = configured_endpoint(&config, IDENTITY_STORE.id)
+            && !url.parse().is_ok_and(|url| is_protected(&url))
+        {
+            return Err(CliError::Usage(format!("`{}` is not a valid HTTPS URL", inert(&url))));
+        }
+
+        let retries = RetryConfig::standard().with_max_attempts(ATTEMPTS);
+        let timeouts = TimeoutConfig::builder().read_timeout(TIMEOUT).build();
+        let config = config.into_builder().retry_config(retries).timeout_config(timeouts).build();
+        Ok(Self { id, region, runtime, service: Service::new(&config, IDENTITY_STORE) })
     }
 
     pub(super) fn users(&self) -> Result<Vec<User>, CliError> {
-        self.list("Users", None)
+        self.list("ListUsers", None)
     }
 
     pub(super) fn groups(&self) -> Result<Vec<Group>, CliError> {
-        self.list("Groups", None)
+        self.list("ListGroups", None)
     }
 
     /// The ids of the users in a group.
     pub(super) fn members(&self, group: &Group) -> Result<Vec<String>, CliError> {
-        let memberships: Vec<Value> = self.list("GroupMemberships", Some(&group.group_id))?;
+        let memberships: Vec<Value> = self.list("ListGroupMemberships", Some(&group.group_id))?;
         Ok(memberships.iter().filter_map(|one| Some(one.pointer("/MemberId/UserId")?.as_str()?.to_owned())).collect())
     }
 
     /// All pages of a list. A missing page would remove people, so every doubt is an error.
-    fn list<T: DeserializeOwned>(&self, name: &str, group: Option<&str>) -> Result<Vec<T>, CliError> {
+    fn list<T: DeserializeOwned>(&self, action: &'static str, group: Option<&str>) -> Result<Vec<T>, CliError> {
+        let field = action.trim_start_matches("List");
         let (mut found, mut token) = (Vec::new(), None::<String>);
         loop {
             let optional = [("GroupId", group), ("NextToken", token.as_deref())];
@@ -100,9 +111,10 @@ impl<'a> IdentityStore<'a> {
                 ("MaxResults".to_owned(), json!(100)),
             ]);
             request.extend(optional.into_iter().filter_map(|(name, value)| Some((name.to_owned(), json!(value?)))));
-            let page = self.call(&format!("List{name}"), &Value::from(request).to_string())?;
-            let items = page.get(name).and_then(|items| Vec::<T>::deserialize(items).ok());
-            found.extend(items.ok_or_else(|| self.failed(&format!("List{name}"), "an unreadable response"))?);
+            let page = self.runtime.block_on(self.service.call(action, &request));
+            let page: Value = page.map_err(|error| self.explain(action, &error))?;
+            let items = page.get(field).and_then(|items| Vec::<T>::deserialize(items).ok());
+            found.extend(items.ok_or_else(|| self.failed(action, UNREADABLE))?);
             token = page.get("NextToken").and_then(Value::as_str).filter(|token| !token.is_empty()).map(str::to_owned);
             if token.is_none() {
                 return Ok(found);
@@ -110,43 +122,27 @@ impl<'a> IdentityStore<'a> {
         }
     }
 
-    fn call(&self, action: &str, body: &str) -> Result<Value, CliError> {
-        let target = format!("AWSIdentityStore.{action}");
-        let headers = [("content-type", "application/x-amz-json-1.1"), ("x-amz-target", target.as_str())];
-        let mut problem = String::new();
-        for attempt in 1..=ATTEMPTS {
-            if attempt > 1 {
-                std::thread::sleep(pause(attempt));
-            }
-            let signed =
-                self.signer.headers(&Method::POST, &self.address, &headers, body.as_bytes(), SystemTime::now())?;
-            let all = signed.iter().map(|(name, value)| (name.as_str(), value.as_str())).chain(headers);
-            let head = all.fold(Request::post(&self.address), |head, (name, value)| head.header(name, value));
-            let answer = observe("identitystore:POST", || self.client.send(head, body.as_bytes(), TIMEOUT))
-                .and_then(|response| Ok((response.status(), response.read(PAGE_BYTES)?)));
-            let (status, answer): (u16, Value) = match answer {
-                Ok((status, bytes)) => (status, serde_json::from_slice(&bytes).unwrap_or_default()),
-                Err(error) => {
-                    problem = error.detail;
-                    continue;
-                }
-            };
-            if status == 200 {
-                return Ok(answer);
-            }
-            let code = answer.get("__type").and_then(Value::as_str).and_then(|name| name.rsplit('#').next());
-            problem = code.map_or_else(|| format!("status {status}"), str::to_owned);
-            if status < 500 && status != 429 && problem != "ThrottlingException" {
-                break;
-            }
+    fn explain(&self, action: &str, error: &CallError) -> CliError {
+        let mut causes = std::iter::successors(error.source(), |cause| (*cause).source());
+        if let Some(cause) = causes.find_map(|cause| cause.downcast_ref::<CredentialsError>()) {
+            return CliError::Credentials { detail: credentials::explain(&self.runtime, cause) };
         }
-        Err(self.failed(action, &problem))
+
+        let problem = match error {
+            SdkError::ServiceError(refusal) => match refusal.err().code() {
+                Some(code) => code.to_owned(),
+                None if refusal.raw().status().is_success() => UNREADABLE.to_owned(),
+                None => format!("status {}", refusal.raw().status()),
+            },
+            _ => network_cause(error).unwrap_or_else(|| error.to_string()),
+        };
+        self.failed(action, &problem)
     }
 
     fn failed(&self, action: &str, problem: &str) -> CliError {
         CliError::Directory(inert(&format!(
             "the identity store `{}` in {} cannot be read: {problem}; check its id, the region, and your permission identitystore:{action}",
-            self.id, self.signer.region
+            self.id, self.region
         )))
     }
 }

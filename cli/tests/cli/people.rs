@@ -118,6 +118,22 @@ fn after_any_failure_the_file_is_unchanged() {
 }
 
 #[test]
+fn nothing_is_sent_without_credentials_or_without_tls() {
+    let (folder, store) = (tempfile::tempdir().unwrap(), store(&["ana@example.com"], 0));
+    let folder = folder.path().to_str().unwrap();
+    let arguments = ["--json", "people", "import", folder, "--store", PLATFORM.0, "--group", "Sales", "--role", ROLE];
+    let failure = |variables: &[(&str, &str)]| run(None, &arguments, variables).err;
+
+    let address = store.address();
+    let error = failure(&[("AWS_ENDPOINT_URL", &address), ("AWS_ACCESS_KEY_ID", "")]);
+    assert!(error.contains("none were found in the AWS credential chain"), "{error}");
+    // This spelling leads to the same server, but does not count as this machine.
+    let error = failure(&[("AWS_ENDPOINT_URL", &format!("http://127.1:{}", store.port()))]);
+    assert!(error.contains("HTTPS"), "{error}");
+    assert!(store.seen().is_empty());
+}
+
+#[test]
 fn a_user_name_that_iam_cannot_have_is_left_out_with_the_rule() {
     let folder = tempfile::tempdir().unwrap();
     let said = import(folder.path(), &store(&["José.O'Brien+x@example.com"], 0), PLATFORM, None).json();

@@ -198,6 +198,7 @@ async fn endpoints_follow_region_and_settings() {
         ("kms", "cn-north-1", false, false, "https://kms.cn-north-1.amazonaws.com.cn"),
         ("kms", "us-gov-west-1", true, false, "https://kms-fips.us-gov-west-1.amazonaws.com"),
         ("logs", "us-gov-west-1", true, false, "https://logs.us-gov-west-1.amazonaws.com"),
+        ("identitystore", "us-gov-west-1", true, false, "https://identitystore.us-gov-west-1.amazonaws.com"),
         ("logs", "us-east-1", true, true, "https://logs-fips.us-east-1.api.aws"),
         ("lambda", "eu-west-1", false, true, "https://lambda.eu-west-1.api.aws"),
         ("events", "us-iso-east-1", false, false, "https://events.us-iso-east-1.c2s.ic.gov"),

@@ -44,7 +44,7 @@ impl ServiceEndpoint {
             .set_region(config.region().map(ToString::to_string))
             .set_use_fips(config.use_fips())
             .set_use_dual_stack(config.use_dual_stack())
-            .set_endpoint(configured(config, id));
+            .set_endpoint(configured_endpoint(config, id));
         Self { host, params, of_sts: DefaultResolver::new() }
     }
 }
@@ -69,13 +69,13 @@ impl ResolveEndpoint for ServiceEndpoint {
 fn is_plain_in_govcloud(host: &str, dual_stack: bool) -> bool {
     match host {
         "events" => true,
-        "logs" => !dual_stack,
+        "identitystore" | "logs" => !dual_stack,
         _ => false,
     }
 }
 
 /// The endpoint that the environment or a profile sets for this service, else for all services.
-fn configured(config: &SdkConfig, id: &str) -> Option<String> {
+pub fn configured_endpoint(config: &SdkConfig, id: &str) -> Option<String> {
     let for_all = config.endpoint_url().map(str::to_owned);
     if config.get_origin("endpoint_url").is_client_config() {
         return for_all;

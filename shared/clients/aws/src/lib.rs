@@ -12,7 +12,7 @@ mod service;
 mod xml;
 
 pub use calls::{failed_call, observed, with_s3_error};
-pub use endpoint::ServiceEndpoint;
+pub use endpoint::{ServiceEndpoint, configured_endpoint};
 pub use iam::Iam;
 pub use kms::{KMS, key_arn, sign};
 pub use lambda::{FunctionVariables, LAMBDA, function_variables};
