@@ -1,4 +1,7 @@
 //! Files with one configuration document, in YAML or JSON: all that `get` prints, and what people write.
+//!
+//! The place of an error comes from its column, because the control plane reads the spec and sends a message. A path of
+//! `serde_path_to_error` in that message would repeat the keys of maps, which are the sender's text and may be secrets.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;

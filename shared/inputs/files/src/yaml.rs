@@ -1,4 +1,7 @@
 //! YAML as people write it: a text with the lines of its values, and values as a text.
+//!
+//! The writer is not that of `serde-saphyr`, which leaves bidirectional overrides and invisible characters unescaped, so
+//! that a diff could look other than it is. It also writes the exact numbers of `serde_json` as objects.
 
 use std::collections::BTreeMap;
 use std::fmt;
