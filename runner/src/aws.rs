@@ -24,6 +24,7 @@ use aws_sdk_s3::types::ServerSideEncryption;
 use aws_smithy_http_client::tls;
 use base64::Engine as _;
 use plangate_aws::{CallError, FunctionVariables, Iam, KMS, LAMBDA, PARAMETERS_AT_ONCE, Service, get_parameters};
+use plangate_base::arn;
 use plangate_base::digest::Digest;
 use plangate_plan::document::{Answer, Lookup, RolePolicies};
 use plangate_plan::provider_target::partition_of;
@@ -392,7 +393,7 @@ impl Cloud for Aws {
         if let Some(session) = session {
             config = config.credentials_provider(session_credentials(session));
         }
-        let iam = role.split(':').nth(1).and_then(|partition| Iam::new(&config.build(), partition));
+        let iam = arn::partition(role).and_then(|partition| Iam::new(&config.build(), partition));
         let iam = iam.ok_or_else(|| RunnerError::gate("the IAM endpoint of this AWS partition is unknown"))?;
 
         let name = role.rsplit('/').next().unwrap_or_default();
@@ -418,7 +419,7 @@ impl Cloud for Aws {
     }
 
     fn function_variables(&self, arn: &str, session: Option<&Session>) -> Result<FunctionVariables> {
-        let region = arn.split(':').nth(3).unwrap_or_default();
+        let region = arn::region(arn).unwrap_or_default();
         let brief = TimeoutConfig::builder().connect_timeout(SIGN_TIMEOUT).operation_attempt_timeout(STS_TIMEOUT);
         let mut config = self.shared.to_builder().region(Region::new(region.to_owned())).timeout_config(brief.build());
         if let Some(session) = session {

@@ -3,7 +3,9 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
+use plangate_base::arn::Arn;
 use plangate_base::ids::Person;
+use plangate_plan::provider_target::is_account;
 use plangate_records::settings::principal::{IamMatch, SINGLE_SIGN_ON};
 
 use super::propose::person;
@@ -62,9 +64,8 @@ pub(crate) struct Import {
 /// Reads the ARN as IAM shows it, with a path, or as `aws sts get-caller-identity` does.
 fn role(text: &str) -> Result<IamMatch, String> {
     let read = || {
-        let mut parts = text.trim().strip_prefix("arn:")?.splitn(5, ':').skip(3);
-        let account = parts.next().filter(|id| id.len() == 12 && id.bytes().all(|b| b.is_ascii_digit()))?;
-        let role = parts.next()?.split('/').find(|part| part.starts_with(SINGLE_SIGN_ON))?;
+        let Arn { account, resource, .. } = Arn::parse(text.trim()).filter(|arn| is_account(arn.account))?;
+        let role = resource.split('/').find(|part| part.starts_with(SINGLE_SIGN_ON))?;
         Some(IamMatch { account: account.to_owned(), role: role.to_owned(), role_id: None, session: None })
     };
     read().ok_or_else(|| format!("expected the ARN of a role `{SINGLE_SIGN_ON}...`"))

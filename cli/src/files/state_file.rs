@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use plangate_base::version;
 use plangate_bundle::encoding::without_mark;
 use plangate_plan::provider_target::account_of;
 use plangate_plan::state::State;
@@ -102,8 +103,7 @@ impl StateFile {
 fn writer(bytes: &[u8], version: Option<&str>) -> Option<EngineName> {
     let text = String::from_utf8_lossy(bytes);
     let has_provider_of = |registry: &str| text.contains(&format!(r#"provider[\"{registry}/"#));
-    let mut numbers = version.unwrap_or_default().split('.').map(|number| number.parse::<u32>().ok());
-    let is_before_opentofu = numbers.next().flatten().zip(numbers.next().flatten()).is_some_and(|found| found < (1, 6));
+    let is_before_opentofu = version.and_then(version::major_and_minor).is_some_and(|found| found < (1, 6));
 
     if has_provider_of("registry.opentofu.org") {
         Some(EngineName::Opentofu)

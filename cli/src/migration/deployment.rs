@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use plangate_base::arn;
 use plangate_base::purpose::RepositoryName;
 use plangate_plan::provider_target::partition_of;
 use plangate_records::migration::UNKNOWN_LOCATION;
@@ -160,7 +161,7 @@ impl<'p> Deployment<'p> {
     pub(super) fn target_account(&self, name: &str) -> Option<&str> {
         let own = self.known.workspaces.get(name).and_then(|workspace| workspace.estate.as_ref());
         let role = own.or(self.known.workspace_defaults.estate.as_ref())?.get("apply_role")?.as_str()?;
-        role.split(':').nth(4)
+        arn::account(role)
     }
 
     /// The locations of the old states, by the names of their workspaces.

@@ -8,6 +8,7 @@ use aws_sdk_dynamodb::error::ProvideErrorMetadata as _;
 use aws_sdk_dynamodb::types::AttributeValue;
 use aws_sdk_s3::types::ServerSideEncryption;
 use md5::{Digest as _, Md5};
+use plangate_base::arn;
 use plangate_bundle::Backend;
 use serde_json::{Value, json};
 use tokio::runtime::Runtime;
@@ -258,7 +259,7 @@ impl Settings {
         }
         let caller = runtime.block_on(aws_sdk_sts::Client::from_conf(sts.build()).get_caller_identity().send());
         let caller = caller.map_err(|error| format!("cannot find out your AWS account ({})", cause(&error)))?;
-        let partition = caller.arn().and_then(|arn| arn.split(':').nth(1)).unwrap_or("aws");
+        let partition = caller.arn().and_then(arn::partition).unwrap_or("aws");
         Ok((partition.to_owned(), caller.account().unwrap_or_default().to_owned()))
     }
 

@@ -5,6 +5,7 @@ mod mise;
 use std::ops::RangeInclusive;
 use std::path::Path;
 
+use plangate_base::version;
 use plangate_plan::setup::RequestedEngine;
 use plangate_records::settings::workspace::EngineName;
 
@@ -89,6 +90,6 @@ fn series(request: &str) -> Option<String> {
 /// The version in `request`, if it consists of so many numbers.
 fn with_numbers(request: &str, count: RangeInclusive<usize>) -> Option<String> {
     let version = request.trim().trim_start_matches("prefix:").trim_start_matches("latest:").trim_start_matches('v');
-    let numbers = Vec::from_iter(version.split('.').map(str::parse::<u32>));
-    (count.contains(&numbers.len()) && numbers.iter().all(Result::is_ok)).then(|| version.to_owned())
+    let numbers = version::numbers::<u32>(version)?;
+    count.contains(&numbers.len()).then(|| version.to_owned())
 }

@@ -3,6 +3,7 @@
 
 use std::path::Path;
 
+use plangate_base::arn::Arn;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_plan::provider_target::partition_of;
 use plangate_records::settings::DocumentKind;
@@ -84,7 +85,7 @@ impl Target {
         };
         let region = only_value("region", args.region.as_deref(), saved.region.as_deref())?;
         check("--region", "a region such as `eu-central-1`", region, is_region)?;
-        let saved_role = saved.role.as_deref().map(Arn::parse).transpose()?;
+        let saved_role = saved.role.as_deref().map(parse_role).transpose()?;
         let account = only_value("account", args.account.as_deref(), saved_role.as_ref().map(|arn| arn.account))?;
         check("--account", "the 12 digits of an AWS account", account, is_account)?;
         let partition = saved_role.as_ref().map_or_else(|| partition_of(region), |arn| arn.partition);
@@ -167,27 +168,18 @@ impl SavedWorkspace {
 /// # Errors
 /// `apply_role` is not the ARN of a role.
 pub(super) fn estate_role(workspace: &WorkspaceId, apply_role: &str) -> Result<String, CliError> {
-    let Arn { partition, account } = Arn::parse(apply_role)?;
+    let Arn { partition, account, .. } = parse_role(apply_role)?;
     Ok(format!("arn:{partition}:iam::{account}:role/plangate/estate/break-glass/{workspace}-break-glass"))
 }
 
-/// The used parts of a role's ARN.
-struct Arn<'t> {
-    partition: &'t str,
-    account: &'t str,
-}
-
-impl<'t> Arn<'t> {
-    fn parse(text: &'t str) -> Result<Self, CliError> {
-        let mut parts = text.split(':');
-        match (parts.next(), parts.next(), parts.next(), parts.next(), parts.next()) {
-            (Some("arn"), Some(partition), Some("iam"), Some(""), Some(account))
-                if partition.starts_with("aws") && is_name(partition, 3..=32, b"-") && is_account(account) =>
-            {
-                Ok(Self { partition, account })
-            }
-            _ => Err(CliError::Usage("the `apply_role` in the file is not the ARN of a role".to_owned())),
+fn parse_role(text: &str) -> Result<Arn<'_>, CliError> {
+    match Arn::parse(text) {
+        Some(arn @ Arn { partition, service: "iam", region: "", account, .. })
+            if partition.starts_with("aws") && is_name(partition, 3..=32, b"-") && is_account(account) =>
+        {
+            Ok(arn)
         }
+        _ => Err(CliError::Usage("the `apply_role` in the file is not the ARN of a role".to_owned())),
     }
 }
 

@@ -2,6 +2,7 @@
 
 use aws_smithy_runtime_api::client::orchestrator::HttpResponse;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
+use plangate_base::arn::Arn;
 use plangate_base::outside_call::Denial;
 use serde_json::Value;
 
@@ -24,7 +25,7 @@ pub enum FunctionVariables {
 /// Calls `GetFunction`, as the AWS provider does. The values do not leave this function.
 pub async fn function_variables(lambda: &Service, arn: &str) -> Result<FunctionVariables, CallError> {
     // The ARN comes from a plan, so it must not lead to another path.
-    let mut parts = arn.split(':').skip(6);
+    let mut parts = Arn::parse(arn).map_or("", |arn| arn.resource).split(':').skip(1);
     let name = parts.next().unwrap_or_default().replace(|c: char| !c.is_ascii_alphanumeric() && !"-_".contains(c), "");
     let query = parts.next().map(|one| format!("?Qualifier={}", utf8_percent_encode(one, NON_ALPHANUMERIC)));
     let path = format!("/2015-03-31/functions/{name}{}", query.unwrap_or_default());

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use futures_util::future::{try_join, try_join_all};
 use plangate_api::ErrorCode;
+use plangate_base::arn::Arn;
 use plangate_base::ids::{Person, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_records::run::{Actor, Proposer};
@@ -43,12 +44,10 @@ impl CallerIdentity {
     /// Parses the ARN of an assumed role, and the `AROA...:session` that may come with it. IAM users are rejected, because
     /// they have long-lived keys (`R19`).
     pub fn parse(arn: &str, user_id: Option<&str>) -> Option<Self> {
-        let mut parts = arn.splitn(6, ':');
-        let (prefix, partition, service) = (parts.next()?, parts.next()?, parts.next()?);
-        let (_region, account, resource) = (parts.next()?, parts.next()?, parts.next()?);
+        let Arn { partition, service, account, resource, .. } = Arn::parse(arn)?;
         let mut names = resource.splitn(3, '/');
         let (kind, role, session) = (names.next()?, names.next()?, names.next()?);
-        if prefix != "arn" || !partition.starts_with("aws") || service != "sts" || kind != "assumed-role" {
+        if !partition.starts_with("aws") || service != "sts" || kind != "assumed-role" {
             return None;
         }
         let role_id = user_id.and_then(|id| id.split_once(':')).map(|(id, _)| id.to_owned());

@@ -5,6 +5,7 @@
 #[macro_use]
 mod macros;
 
+pub mod arn;
 pub mod digest;
 pub mod display;
 pub mod hashing;
@@ -21,4 +22,5 @@ pub mod suggestion;
 pub mod time;
 pub mod types;
 pub mod untrusted;
+pub mod version;
 pub mod words;

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use plangate_base::arn::Arn;
 use plangate_base::pattern::Pattern;
 use serde::Deserialize;
 use serde_json::Value as Json;
@@ -158,12 +159,11 @@ impl Kind {
         if text.len() > MAX_TEXT_BYTES {
             return None;
         }
-        let Some(rest) = text.strip_prefix("arn:") else {
+        if !text.starts_with("arn:") {
             return self.text.iter().find_map(|form| Some(form.parse(text)?.0));
-        };
+        }
 
-        let mut fields = rest.splitn(5, ':').skip(1);
-        let [service, region, account, resource] = [fields.next()?, fields.next()?, fields.next()?, fields.next()?];
+        let Arn { service, region, account, resource, .. } = Arn::parse(text)?;
         if [region, account].iter().any(|field| field.contains(['*', '?', '$'])) {
             return None;
         }

@@ -5,6 +5,7 @@ pub mod values;
 
 use std::collections::BTreeSet;
 
+use plangate_base::version::leading_numbers;
 use plangate_catalog::terms::{Clauses, Fault, Relation, Term, Test, ValuePath};
 
 use self::values::{entered, from_number, number, values_at};
@@ -234,7 +235,7 @@ fn relates(relation: Relation, text: &str, other: &str) -> Option<bool> {
 fn version(text: &str) -> Option<Vec<u32>> {
     let start = text.get(text.find(|letter: char| letter.is_ascii_digit())?..)?;
     let digits = start.split(|letter: char| !letter.is_ascii_digit() && letter != '.').next()?;
-    Some(digits.split('.').map_while(|part| part.parse().ok()).collect())
+    Some(leading_numbers(digits))
 }
 
 /// Whether any answer is true. `None` if only an open one could be.

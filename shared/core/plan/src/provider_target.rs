@@ -1,5 +1,6 @@
 //! Where a configuration of an AWS provider acts: its account, role and region.
 
+use plangate_base::arn::{self, Arn};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -44,7 +45,7 @@ impl ProviderTarget {
 
 /// The account in an ARN.
 pub fn account_of(arn: &str) -> Option<&str> {
-    arn.split(':').nth(4).filter(|id| is_account(id))
+    arn::account(arn).filter(|id| is_account(id))
 }
 
 /// Whether a text has the form of an AWS account's ID.
@@ -76,10 +77,8 @@ pub fn partition_of(region: &str) -> &'static str {
 pub fn is_role(text: &str) -> bool {
     let is_plain =
         text.len() <= 256 && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b":/+=,.@_-".contains(&byte));
-    let parts: Vec<&str> = text.splitn(7, ':').collect();
-    is_plain
-        && account_of(text).is_some()
-        && matches!(parts.as_slice(), ["arn", _, "iam", "", _, name] if name.starts_with("role/"))
+    let Some(Arn { service: "iam", region: "", account, resource, .. }) = Arn::parse(text) else { return false };
+    is_plain && is_account(account) && resource.starts_with("role/") && !resource.contains(':')
 }
 
 /// The account in which all `targets` act, or that of the workspace without any. Empty if there are several or it is not

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use plangate_base::digest::Digest;
+use plangate_base::version;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -104,7 +105,7 @@ impl RequestedEngine {
 
     /// Whether it is small, and has only what such a file can say.
     pub fn is_valid(&self) -> bool {
-        let is_version = self.version.len() <= 32 && self.version.split('.').all(|part| part.parse::<u32>().is_ok());
+        let is_version = self.version.len() <= 32 && version::numbers::<u32>(&self.version).is_some();
         is_version && matches!(self.name.as_str(), "opentofu" | "terraform") && self.file.len() <= 512
     }
 }

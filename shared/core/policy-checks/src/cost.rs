@@ -11,6 +11,7 @@ mod estimate;
 
 use std::collections::BTreeMap;
 
+use plangate_base::arn;
 use plangate_catalog::cost::{CostClass, PriceRule};
 use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_plan::actions::Actions;
@@ -235,7 +236,7 @@ impl<'m, 'd> Estimator<'_, 'm, 'd> {
         }
 
         let arn = self.workspace.values(object, Side::Before).get("arn").text();
-        let of_arn = arn.and_then(|arn| arn.split(':').nth(3)).filter(|region| !region.is_empty());
+        let of_arn = arn.and_then(arn::region);
         let of_provider = match self.places.region(object.address(), None) {
             Some(Place::Known(region)) => Some(region),
             _ => None,

@@ -4,6 +4,7 @@
 
 use std::collections::BTreeSet;
 
+use plangate_base::arn;
 use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_plan::address::{block_of_address, is_managed};
 use plangate_plan::document::{PlanDocument, Row};
@@ -56,7 +57,7 @@ fn has_region(attribute: &str) -> bool {
 }
 
 fn region_of(attributes: &Value<'_>) -> Option<String> {
-    let of_arn = attributes.get("arn").text().and_then(|arn| arn.split(':').nth(3));
+    let of_arn = attributes.get("arn").text().and_then(arn::region);
     attributes.get("region").text().into_iter().chain(of_arn).find(|text| is_region(text)).map(str::to_owned)
 }
 

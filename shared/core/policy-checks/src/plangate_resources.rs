@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use plangate_base::arn;
 use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::pattern::Pattern;
@@ -72,7 +73,7 @@ impl Installation {
     /// The installation `name`, with the ARNs of its resources that have other names.
     pub fn new(name: &str, arns: &[&str]) -> Self {
         let resource = |arn: &&str| {
-            let service = arn.split(':').nth(2)?.to_owned();
+            let service = arn::service(arn)?.to_owned();
             let name = arn.rsplit(['/', ':']).next()?.to_owned();
             (!service.is_empty() && !name.is_empty()).then_some(OwnResource { service, name })
         };

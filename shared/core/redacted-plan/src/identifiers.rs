@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 
+use plangate_base::arn;
 use plangate_base::digest::Digest;
 use plangate_catalog::name::Scope;
 use plangate_plan::provider_target::account_of;
@@ -121,7 +122,7 @@ impl<'a> Place<'a> {
             _ => None,
         };
         let arn = text("arn");
-        let region = text("region").or_else(|| arn?.split(':').nth(3)).filter(|region| !region.is_empty());
+        let region = text("region").or_else(|| arn::region(arn?)).filter(|region| !region.is_empty());
         Self { account: arn.and_then(account_of).unwrap_or(account), region }
     }
 

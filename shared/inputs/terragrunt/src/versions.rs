@@ -4,6 +4,7 @@
 use std::path::Path;
 use std::process::{Command, Stdio};
 
+use plangate_base::version;
 use plangate_bundle::unit_support::file_names;
 use plangate_bundle::unit_support::withhold_module_env;
 use plangate_bundle::{BundleError, STACK_FILE};
@@ -67,9 +68,7 @@ impl TerragruntVersion {
 
     /// Parses `v1.0.6` or `1.1.0-rc1`.
     fn parse(word: &str) -> Option<Self> {
-        let numbers = word.trim_start_matches('v').split(['-', '+']).next()?.split('.');
-        let numbers: Vec<u32> = numbers.map(|number| number.parse().ok()).collect::<Option<_>>()?;
-        numbers.try_into().ok().map(Self)
+        version::numbers_of_tag::<u32>(word)?.try_into().ok().map(Self)
     }
 }
 

@@ -1,5 +1,7 @@
 //! The releases of plangate, as clients and control planes state them.
 
+use plangate_base::version;
+
 /// The header with the release of a client. In an answer, it has the release of the control plane.
 pub const RELEASE_HEADER: &str = "plangate-release";
 
@@ -16,8 +18,8 @@ impl Release {
 
     /// Reads `0.3`, or a version such as `0.3.1`.
     pub fn parse(text: &str) -> Option<Self> {
-        let mut numbers = text.trim().split('.').map(|number| number.parse().ok());
-        Some(Self(numbers.next()??, numbers.next()??))
+        let (major, minor) = version::major_and_minor(text.trim())?;
+        Some(Self(major, minor))
     }
 }
 

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use plangate_base::arn;
 use plangate_findings::{Grade, Severity, Text, text};
 use plangate_plan::actions::Actions;
 use plangate_plan::network::{ListKind, Peers, Rule, is_outgoing};
@@ -284,8 +285,7 @@ impl Subject<'_> {
                 [Grade::Public],
             );
         }
-        let is_own =
-            self.account.is_some_and(|own| !own.is_empty() && grantee.split(':').nth(4).unwrap_or(grantee) == own);
+        let is_own = self.account.is_some_and(|own| !own.is_empty() && arn::account(grantee).unwrap_or(grantee) == own);
         let grade =
             if is_own && !grantee.contains(":organizations:") { Grade::FurtherActions } else { Grade::OtherAccount };
         Description::graded(
@@ -319,7 +319,7 @@ fn last_name(arn: &str) -> &str {
 
 /// A plan does not contain an attached policy. Only the names of those that AWS manages tell something.
 fn attached(arn: &str) -> Description {
-    let (name, is_of_aws) = (last_name(arn), arn.split(':').nth(4) == Some("aws"));
+    let (name, is_of_aws) = (last_name(arn), arn::account(arn) == Some("aws"));
     let has = |words: &[&str]| is_of_aws && words.iter().any(|word| name.contains(word));
     let grade =
         if has(&["Admin", "FullAccess", "PowerUserAccess"]) { Grade::Administrative } else { Grade::FurtherActions };

@@ -1,5 +1,6 @@
 //! What the index needs of a plan, and the redacted plan leaves out.
 
+use plangate_base::arn;
 use plangate_base::hashing::HashMap;
 use plangate_base::parallel;
 use plangate_plan::address::{block_of_address, is_managed};
@@ -64,7 +65,6 @@ pub(super) fn identifying_hole(text: &str) -> Option<&str> {
     let kind = hole.split('.').next().filter(|kind| kind.starts_with("aws_"))?;
     // The ARN of a parameter can end with the id of an instance.
     let own_arn = || plangate_catalog::find(kind)?.results.get("arn");
-    let is_own =
-        !start.starts_with("arn:") || own_arn().is_some_and(|arn| arn.split(':').nth(2) == start.split(':').nth(2));
+    let is_own = !start.starts_with("arn:") || own_arn().is_some_and(|arn| arn::service(arn) == arn::service(start));
     (is_own && !start.contains(['*', ' '])).then_some(hole)
 }

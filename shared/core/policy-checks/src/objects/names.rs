@@ -1,5 +1,6 @@
 //! The name by which AWS knows the object of a resource.
 
+use plangate_base::arn;
 use plangate_base::digest::Digest;
 use plangate_catalog::name::{Collision, NameRule, Scope};
 use plangate_catalog::terms::Clauses;
@@ -81,7 +82,7 @@ pub(crate) fn arn_of_namesake<'e>(resource: &'e Excerpt<'_>, account: Option<&st
     };
 
     let arn = known(resource, "arn", Side::Before)?;
-    let owner = arn.split(':').nth(4)?;
+    let owner = arn::account(arn)?;
     let is_in_account = owner.is_empty() || account.is_none_or(|account| account == owner);
     (is_in_account && kind.attributes.iter().map(String::as_str).chain(["region"]).all(stays)).then_some(arn)
 }

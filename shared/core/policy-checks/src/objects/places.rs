@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use plangate_base::arn;
 use plangate_plan::address::{block_of_address, steps_of_address, type_of_address};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::{ProviderTarget, Setting, account_of};
@@ -48,7 +49,7 @@ impl<'m> Places<'m> {
 
     /// The region of its provider.
     pub(crate) fn region<'p>(&'p self, address: &str, arn: Option<&'p str>) -> Option<Place<'p>> {
-        let region = arn.and_then(|arn| arn.split(':').nth(3)).filter(|region| !region.is_empty());
+        let region = arn.and_then(arn::region);
         self.place(address, |target| &target.region, region)
     }
 

@@ -1,5 +1,6 @@
 //! Where a hole may stand. The checks read it as ordinary text, which is only right where its content cannot decide anything.
 
+use plangate_base::arn::Arn;
 use plangate_plan::document::{HOLE_BRACKETS, OWN_ACCOUNT, OWN_ACCOUNT_HOLE, REGION_HOLE};
 use plangate_plan::provider_target::is_account;
 use plangate_plan::value::Value;
@@ -62,7 +63,7 @@ fn is_placed(text: &str, key: &str, kind: Option<DefinitionKind>) -> bool {
     if ["action", "effect", "notaction", "version"].contains(&key.to_lowercase().as_str()) {
         return false;
     }
-    if let ["arn", partition, service, region, account, _] = Vec::from_iter(text.splitn(6, ':'))[..] {
+    if let Some(Arn { partition, service, region, account, .. }) = Arn::parse(text) {
         // Whose resource it is decides nothing. Whose principal or policy it is does.
         let is_owned = is_account(account) || ["", "cloudfront", OWN_ACCOUNT].contains(&account);
         let is_known = |part: &str| !holes(part).any(is_generated);

@@ -1,5 +1,7 @@
 //! Identities as ARNs that STS returns (`R16`, `R18`).
 
+use plangate_base::arn::Arn;
+
 /// Whether the ARN `caller` is a session of the role with the ARN `role`: partition, account and role name must match.
 /// A session ARN does not contain the path of the role.
 ///
@@ -23,24 +25,20 @@ type Role<'a> = (&'a str, &'a str, &'a str);
 
 /// `arn:P:sts::A:assumed-role/NAME/SESSION`.
 fn session(arn: &str) -> Option<Role<'_>> {
-    let (partition, account, resource) = parts(arn, "sts")?;
+    let Arn { partition, account, resource, .. } = global_arn(arn, "sts")?;
     let (name, session) = resource.strip_prefix("assumed-role/")?.split_once('/')?;
     (!name.is_empty() && !session.is_empty() && !session.contains('/')).then_some((partition, account, name))
 }
 
 /// `arn:P:iam::A:role/PATH/NAME`.
 fn role(arn: &str) -> Option<Role<'_>> {
-    let (partition, account, resource) = parts(arn, "iam")?;
+    let Arn { partition, account, resource, .. } = global_arn(arn, "iam")?;
     let name = resource.strip_prefix("role/")?.rsplit('/').next()?;
     (!name.is_empty()).then_some((partition, account, name))
 }
 
-fn parts<'a>(arn: &'a str, service: &str) -> Option<(&'a str, &'a str, &'a str)> {
-    let mut parts = arn.splitn(6, ':');
-    let (prefix, partition, found, region) = (parts.next()?, parts.next()?, parts.next()?, parts.next()?);
-    let (account, resource) = (parts.next()?, parts.next()?);
-    let well_formed = prefix == "arn" && found == service && region.is_empty() && !account.is_empty();
-    well_formed.then_some((partition, account, resource))
+fn global_arn<'a>(text: &'a str, service: &str) -> Option<Arn<'a>> {
+    Arn::parse(text).filter(|arn| arn.service == service && arn.region.is_empty() && !arn.account.is_empty())
 }
 
 #[cfg(test)]

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 
+use plangate_base::version;
 use plangate_plan::setup::ProviderVersion;
 
 use crate::failure::FailureReason;
@@ -100,7 +101,7 @@ fn position(state: &StateIdentity) -> Option<(&str, u64)> {
 
 /// Orders `5.10.0` after `5.9.0`. A pre-release counts as its release.
 fn version_numbers(version: &str) -> Vec<u64> {
-    version.split(['-', '+']).next().unwrap_or_default().split('.').map_while(|number| number.parse().ok()).collect()
+    version::leading_numbers(version::without_suffix(version))
 }
 
 impl Run {

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use plangate_base::arn;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::types::Phase;
 use plangate_plan::provider_target::is_role;
@@ -111,14 +112,14 @@ impl AwsRole {
 fn is_role_arn(arn: &str) -> bool {
     let is_partition =
         |name: &str| name.starts_with("aws") && name.bytes().all(|b| b.is_ascii_lowercase() || b == b'-');
-    is_role(arn) && arn.split(':').nth(1).is_some_and(is_partition) && !arn.ends_with(":role/")
+    is_role(arn) && arn::partition(arn).is_some_and(is_partition) && !arn.ends_with(":role/")
 }
 
 /// The roles that the entries name for one phase, each as `ACCOUNT/name`. The name of a role is unique in its account, whatever its path and its
 /// letter case are.
 pub fn roles_of_phase(roles: &[AwsRole], phase: Phase) -> BTreeSet<String> {
     let identity = |arn: &String| {
-        let (account, name) = (arn.split(':').nth(4).unwrap_or_default(), arn.rsplit('/').next().unwrap_or_default());
+        let (account, name) = (arn::account(arn).unwrap_or_default(), arn.rsplit('/').next().unwrap_or_default());
         format!("{account}/{}", name.to_ascii_lowercase())
     };
     let arns = roles

@@ -4,8 +4,9 @@ mod locks;
 
 use std::collections::BTreeMap;
 
+use plangate_base::arn::Arn;
 use plangate_base::schema;
-use plangate_plan::provider_target::is_region;
+use plangate_plan::provider_target::{is_account, is_region};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -114,16 +115,17 @@ impl KeptBackend {
     }
 
     fn is_arn(&self, arn: &str, service: &str, kind: &str) -> bool {
-        let parts: Vec<&str> = arn.split(':').collect();
-        let ["arn", partition, own_service, region, account, resource] = parts.as_slice() else { return false };
-        let is_account = account.len() == 12 && account.bytes().all(|byte| byte.is_ascii_digit());
-        let is_resource = resource.strip_prefix(kind).is_some_and(|name| !name.is_empty() && !name.contains('/'));
+        let Some(Arn { partition, service: own_service, region, account, resource }) = Arn::parse(arn) else {
+            return false;
+        };
+        let is_resource =
+            resource.strip_prefix(kind).is_some_and(|name| !name.is_empty() && !name.contains(['/', ':']));
 
         is_literal(arn, 512)
             && partition.starts_with("aws")
-            && *own_service == service
-            && *region == self.region
-            && is_account
+            && own_service == service
+            && region == self.region
+            && is_account(account)
             && is_resource
     }
 }

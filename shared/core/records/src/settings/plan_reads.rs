@@ -1,5 +1,6 @@
 //! The setting `plan_reads`: the exceptions to the plan role's denial of the account's data.
 
+use plangate_base::arn::Arn;
 use plangate_plan::data_reads::{includes, is_pattern_character};
 
 use crate::settings::{SpecError, require};
@@ -31,8 +32,7 @@ pub fn validate(entries: &[String]) -> Result<(), SpecError> {
 }
 
 fn is_entry(entry: &str) -> bool {
-    let parts: Vec<&str> = entry.splitn(6, ':').collect();
-    let ["arn", partition, service, _, _, resource] = *parts else { return entry == "*" };
+    let Some(Arn { partition, service, resource, .. }) = Arn::parse(entry) else { return entry == "*" };
 
     let is_partition = !partition.is_empty() && partition.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'-');
     // IAM refuses a wildcard in the service.

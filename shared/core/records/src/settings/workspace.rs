@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use plangate_base::ids::{DocumentId, WorkspaceId};
 use plangate_base::schema;
 use plangate_base::types::Phase;
-use plangate_plan::provider_target::is_region;
+use plangate_base::version;
+use plangate_plan::provider_target::{account_of, is_region};
 use plangate_plan::setup::is_folder_name;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -192,7 +193,7 @@ impl Estate {
             let good = arn.starts_with("arn:aws") && plain(arn, 512) && name.is_some_and(|n| n.contains(id.as_str()));
             require(field, good, expected)?;
         }
-        let (plan, apply) = (account(&self.plan_role), account(&self.apply_role));
+        let (plan, apply) = (account_of(&self.plan_role), account_of(&self.apply_role));
         require(
             "estate.apply_role",
             plan.is_some() && plan == apply,
@@ -200,11 +201,6 @@ impl Estate {
         )?;
         require("estate.plan_role", plan != home, "must be in a different account from `plan_role`")
     }
-}
-
-/// The account id in an ARN.
-fn account(arn: &str) -> Option<&str> {
-    arn.split(':').nth(4).filter(|account| account.len() == 12 && account.bytes().all(|b| b.is_ascii_digit()))
 }
 
 /// The settings of a workspace. These are the fields of its `spec`, which can have at most 65536 bytes. They contain
@@ -464,7 +460,7 @@ fn variable_name(text: &str) -> bool {
 impl Engine {
     /// The first two numbers of the version.
     pub fn release(&self) -> (u32, u32) {
-        let mut numbers = self.version.split('.').map(|number| number.parse().unwrap_or(u32::MAX));
+        let mut numbers = version::parts(&self.version).map(|number| number.unwrap_or(u32::MAX));
         let major = numbers.next().unwrap_or_default();
         let minor = numbers.next().unwrap_or_default();
         (major, minor)
@@ -678,7 +674,7 @@ impl WorkspaceSpec {
         }
         require("apply_role", self.plan_role != self.apply_role, "must be a different role from `plan_role`")?;
         if let Some(estate) = &self.estate {
-            estate.validate(id, account(&self.plan_role))?;
+            estate.validate(id, account_of(&self.plan_role))?;
         }
         aws_roles::validate(&self.aws_roles, id)?;
         environment::validate(&self.environment, id)?;
@@ -923,7 +919,7 @@ mod tests {
         assert_eq!(checked(role(other, "apply"), role(other, "apply")), Err("estate.plan_role"));
         assert_eq!(checked(role(other, "plan"), role(other, "plan")), Err("estate.apply_role"));
         assert_eq!(checked(role(other, "plan"), role(third, "apply")), Err("estate.apply_role"));
-        let home = account(&good.plan_role).unwrap();
+        let home = account_of(&good.plan_role).unwrap();
         assert_eq!(checked(role(home, "plan"), role(home, "apply")), Err("estate.plan_role"));
         let other_workspace = "arn:aws:iam::444455556666:role/plangate/estate/apply/ws-fedcba9876543210-apply";
         assert_eq!(checked(role(other, "plan"), other_workspace.to_owned()), Err("estate.apply_role"));

@@ -2,6 +2,7 @@
 
 use std::net::IpAddr;
 
+use plangate_base::arn::Arn;
 use plangate_plan::value::Value;
 
 /// Shorter values occur in every text.
@@ -123,9 +124,7 @@ fn is_resource_id(text: &str) -> bool {
 
 /// Whether `text` is exactly one ARN.
 pub(crate) fn is_arn(text: &str) -> bool {
-    let Some(rest) = text.strip_prefix("arn:") else { return false };
-    let mut parts = rest.splitn(5, ':');
-    let [partition, service, region, account, resource] = [(); 5].map(|()| parts.next().unwrap_or_default());
+    let Some(Arn { partition, service, region, account, resource }) = Arn::parse(text) else { return false };
     let is_name = |name: &str, others: &[u8]| {
         !name.is_empty() && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || others.contains(&byte))
     };

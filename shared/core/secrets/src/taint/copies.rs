@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use plangate_plan::address::{block_of_address, type_of_address};
 use plangate_plan::mask::Mask;
 use plangate_plan::path::PathStep;
+use plangate_plan::provider_target::account_of;
 use plangate_plan::value::Value;
 
 use crate::search::{SecretSearch, SensitiveText};
@@ -153,7 +154,6 @@ fn is_json_secret(text: &str, secrets: &CollectedSecrets<'_>) -> bool {
 /// Whether `text` is an ARN whose only secret is its account. That is in every ARN, and `split("/", arn)[1]` has to stay readable. The
 /// search still finds each copy of the account.
 fn only_account_is_secret(text: &str, search: &SecretSearch) -> bool {
-    let account = text.strip_prefix("arn:").and_then(|rest| rest.split(':').nth(3));
-    let is_account = |id: &&str| id.len() == "111122223333".len() && id.bytes().all(|byte| byte.is_ascii_digit());
-    account.filter(is_account).is_some_and(|id| search.is_in(id) && !search.is_in(&text.replacen(id, "", 1)))
+    text.starts_with("arn:")
+        && account_of(text).is_some_and(|id| search.is_in(id) && !search.is_in(&text.replacen(id, "", 1)))
 }

@@ -1,5 +1,7 @@
 //! Constraints on the version of an engine, as in `required_version`.
 
+use plangate_base::version;
+
 /// The oldest engine that plangate runs.
 const OLDEST: Version = [1, 9, 0];
 
@@ -18,14 +20,10 @@ impl<'t> Constraint<'t> {
         let text = text.trim();
         let written = text.trim_start_matches(['<', '>', '=', '!', '~']);
         let operator = text.strip_suffix(written)?;
-        // What follows `-` or `+` marks a pre-release or a build.
-        let numbers = written.trim().trim_start_matches('v').split(['-', '+']).next()?;
-        let mut constraint = Self { operator, version: [0; 3], precision: 0 };
-        for number in numbers.split('.') {
-            *constraint.version.get_mut(constraint.precision)? = number.parse().ok()?;
-            constraint.precision += 1;
-        }
-        Some(constraint)
+        let numbers = version::numbers_of_tag(written.trim())?;
+        let mut version = [0; 3];
+        version.get_mut(..numbers.len())?.copy_from_slice(&numbers);
+        Some(Self { operator, version, precision: numbers.len() })
     }
 
     fn allows(&self, version: Version) -> bool {

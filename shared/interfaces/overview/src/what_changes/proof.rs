@@ -1,5 +1,6 @@
 //! Decides whether a summary may say that nothing existing changes.
 
+use plangate_base::arn;
 use plangate_base::hashing::HashSet;
 use plangate_findings::{Detail, FindingCode, FindingRecord};
 use plangate_plan::actions::Actions;
@@ -71,8 +72,8 @@ fn names_existing(changes: &Changes<'_>) -> bool {
 
 /// Whether a text is the ARN or the id of an object in an account. No use changes a machine image or a policy of AWS.
 fn is_generated(text: &str) -> bool {
-    if let Some(rest) = text.strip_prefix("arn:") {
-        return rest.split(':').nth(3) != Some("aws");
+    if text.starts_with("arn:") {
+        return arn::account(text) != Some("aws");
     }
     // The ways to name a KMS key without its ARN.
     let is_key = text.split('-').map(str::len).eq([8, 4, 4, 4, 12]) || text.starts_with("mrk-");

@@ -1,5 +1,6 @@
 //! Redacted values as parts of a sentence.
 
+use plangate_base::arn::Arn;
 use plangate_findings::code;
 use plangate_plan::path;
 use plangate_plan::value::Value;
@@ -61,10 +62,10 @@ pub(super) fn short(value: &Value<'_>, directory: &Directory) -> Option<String> 
         return Some(nouns::name(entry, directory));
     }
     let is_short = |text: &str| text.chars().count() <= MAX_VALUE_CHARS && !text.contains('\n');
-    match text.splitn(6, ':').collect::<Vec<_>>().as_slice() {
-        ["arn", _, "iam", _, "aws", _] => Some(code(nouns::last_segment(text))),
+    match Arn::parse(text) {
+        Some(Arn { service: "iam", account: "aws", .. }) => Some(code(nouns::last_segment(text))),
         // The account stays, because it can be a stranger's.
-        ["arn", _, _, _, account, name] if text.len() > MAX_ARN_CHARS => {
+        Some(Arn { account, resource: name, .. }) if text.len() > MAX_ARN_CHARS => {
             is_short(name).then(|| code(&format!("arn:…{account}:{name}")))
         }
         _ if !is_short(text) => None,

@@ -1,6 +1,7 @@
 //! Warnings about documents that are valid and will not work as written.
 
 use plangate_api::Document;
+use plangate_base::arn;
 use plangate_records::settings::DocumentKind;
 use plangate_records::settings::principal::PrincipalSpec;
 use plangate_records::settings::workspace::WorkspaceSpec;
@@ -32,7 +33,7 @@ pub fn reviewer_warning(document: &Document) -> Option<String> {
 /// Warns of a principal with a role in another account than that of `administrator`, the ARN of the administrator role.
 pub fn account_warning(document: &Document, administrator: &str) -> Option<String> {
     let spec: PrincipalSpec = parsed((document.kind == DocumentKind::Principal).then_some(&document.spec))?;
-    let own = administrator.split(':').nth(4)?;
+    let own = arn::account(administrator)?;
     let other = spec.iam.iter().find(|identity| identity.account.as_str() != own)?;
     Some(format!(
         "API Gateway rejects roles from the account {}; specify a role in the account {own} that the person can assume",

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use plangate_base::arn;
 use plangate_findings::{ObjectName, Severity, Text, text};
 use plangate_secrets::free_text::is_public_in_policy;
 
@@ -149,7 +150,7 @@ fn lost_resources(statement: &Statement, allowed: &[&Statement], context: &LossC
         (Vec::from_iter(services.iter().filter(|service| !keeps(service, "*"))), "service ")
     } else {
         let is_lost = |name: &&String| {
-            let own = name.split(':').nth(2).filter(|service| services.contains(*service));
+            let own = arn::service(name).filter(|service| services.contains(*service));
             !(context.is_destroyed)(name)
                 && !own.map_or_else(|| services.iter().any(|one| keeps(one, name)), |own| keeps(own, name))
         };

@@ -1,5 +1,6 @@
 //! Principals: the callers that a statement applies to.
 
+use plangate_base::arn;
 use plangate_plan::document::OWN_ACCOUNT;
 use plangate_plan::value::Value;
 
@@ -64,7 +65,7 @@ impl Principal {
 
 /// The account in an ARN, which can be a predicted one.
 pub(super) fn account_of(arn: &str) -> Option<&str> {
-    plangate_plan::provider_target::account_of(arn).or(arn.split(':').nth(4).filter(|account| *account == OWN_ACCOUNT))
+    plangate_plan::provider_target::account_of(arn).or(arn::account(arn).filter(|account| *account == OWN_ACCOUNT))
 }
 
 impl NameSet<Principal> {

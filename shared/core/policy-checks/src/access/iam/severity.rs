@@ -1,5 +1,6 @@
 //! How much a new statement matters, where that differs from what its grades suggest.
 
+use plangate_base::arn::Arn;
 use plangate_base::words::has_word;
 use plangate_findings::{Grade, Severity};
 use plangate_plan::document::OWN_ACCOUNT;
@@ -93,14 +94,14 @@ impl Statement {
 
 /// As `arn:aws:kms:*:*:key/*` does. Log groups are left out, because that is how every workload gets to write its logs.
 fn names_all_of_a_kind(arn: &str) -> bool {
-    let ["arn", _, service, _, _, resource] = Vec::from_iter(arn.splitn(6, ':'))[..] else { return false };
+    let Some(Arn { service, resource, .. }) = Arn::parse(arn) else { return false };
     let (first, rest) = resource.split_once(['/', ':']).unwrap_or((resource, ""));
     service != "logs" && (first == "*" || service != "s3" && rest == "*")
 }
 
 /// Whether an ARN is that of one resource of the account, or of the objects, indexes, streams or versions in it.
 fn names_one_resource(arn: &str, account: Option<&str>) -> bool {
-    let ["arn", _, service, _, owner, resource] = Vec::from_iter(arn.splitn(6, ':'))[..] else { return false };
+    let Some(Arn { service, account: owner, resource, .. }) = Arn::parse(arn) else { return false };
     let name = match service {
         "s3" if owner.is_empty() => resource.split('/').next().unwrap_or_default().to_owned(),
         "dynamodb" => Vec::from_iter(resource.split('/').take(2)).join("/"),

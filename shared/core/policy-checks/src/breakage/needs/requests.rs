@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use plangate_base::arn;
 use plangate_catalog::need::Need;
 use plangate_findings::Parties;
 use plangate_plan::clauses::Subject as _;
@@ -141,7 +142,7 @@ impl<'w, 'm, 'd> Judge<'w, 'm, 'd> {
         let text = visible(value)?;
         let template = plangate_catalog::find(kind)?.results.get("arn")?;
         let is_name = !text.starts_with("arn:") && !text.contains(HOLE_BRACKETS) && !text.contains(".amazonaws.com/");
-        let is_other_service = text.starts_with("arn:") && text.split(':').nth(2) != template.split(':').nth(2);
+        let is_other_service = text.starts_with("arn:") && arn::service(text) != arn::service(template);
         // An alias hides which key it is, and AWS's own keys admit the whole account.
         if is_other_service || (is_name && !need.by_name) || text.starts_with("alias/") || text.contains(":alias/") {
             return None;
