@@ -1,7 +1,6 @@
 """Stores the value of a variable in one or more workspaces, each under its own key: `plangate-install secret`."""
 
 import argparse
-import codecs
 import os
 import re
 import select
@@ -22,7 +21,7 @@ LONGEST_LINE = 1000
 def text(given: bytes) -> str:
     """A value without a byte order mark. The line end of `echo` is no part of a password, but that of a key file is."""
     try:
-        value = given.decode("utf-16" if given.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)) else "utf-8-sig")
+        value = given.decode("utf-8-sig")
     except UnicodeError:
         raise DeployError("the value is not UTF-8 text: convert it, or encode it with base64") from None
     return re.sub(r"\r?\n\Z", "", value) if value.count("\n") == 1 else value

@@ -1,6 +1,7 @@
 """Checks that the runner's subnets exist or can be created, in availability zones that have Fargate."""
 
 import ssl
+import tempfile
 from collections.abc import Iterator
 from typing import Any
 
@@ -104,7 +105,10 @@ def functions(target: Target) -> Iterator[Finding]:
         stored = target.account.client("ssm").get_parameter(Name=name)["Parameter"]
         if stored["Type"] != "String":
             raise ValueError
-        ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_verify_locations(cadata=stored["Value"].encode("ascii", "ignore").decode())
+        # `cadata` refuses a comment that is not ASCII, which the functions accept.
+        with tempfile.NamedTemporaryFile(buffering=0) as file:
+            file.write(stored["Value"].encode())
+            ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_verify_locations(cafile=file.name)
     except botocore.exceptions.ClientError as error:
         if error.response["Error"]["Code"] != "ParameterNotFound":
             raise

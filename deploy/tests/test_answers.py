@@ -27,15 +27,16 @@ def test_an_option_of_make_can_be_switched_off(value, count):
     assert sum(each in recipe for each in (b"--yes", b"--unchecked")) == count
 
 
-@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig"])
 @pytest.mark.parametrize(("given", "stored"), [("grün ", "grün "), ("grün\n", "grün"), ("grün\r\n", "grün"), ("a\nb\n", "a\nb\n")])
 def test_a_secret_is_stored_without_what_an_editor_adds(encoding, given, stored):
     assert secret.text(given.encode(encoding)) == stored
 
 
-def test_a_secret_that_is_no_text_is_refused():
+@pytest.mark.parametrize("encoding", ["cp1252", "utf-16"])
+def test_a_secret_that_is_no_text_is_refused(encoding):
     with pytest.raises(DeployError, match="not UTF-8 text"):
-        secret.text("grün".encode("cp1252"))
+        secret.text("grün".encode(encoding))
 
 
 @pytest.mark.parametrize("pasted", [b"BEGIN\nsesame\nEND\n", b"BEGIN\nsesame", b"x" * 2000 + b"\n"], ids=["lines", "open-line", "long"])

@@ -57,6 +57,7 @@ def test_the_network_and_the_authorities_of_the_functions_are_checked(tmp_path):
     pem = (tmp_path / "authority.pem").read_text()
     right = {"Parameter": {"Type": "String", "Value": "\ufeff# Büro\r\n" + pem.replace("\n", "\r\n")}}
     assert stops(right, FunctionSubnets="subnet-1", FunctionSecurityGroups="sg-1") == []
+    assert stops({"Parameter": {"Type": "String", "Value": "\ufeff" + pem}}) == []
     assert stops(right, FunctionSubnets="subnet-1") == [True]
     for wrong in (error("ParameterNotFound"), {"Parameter": {"Type": "String", "Value": "ca.pem"}}, {"Parameter": {"Type": "SecureString", "Value": pem}}):
         assert stops(wrong) == [True]
