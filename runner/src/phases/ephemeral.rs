@@ -1,48 +1,47 @@
 //! Terraform's plan document has no `ephemeral` block, although an apply opens them and some start a program. So the runner adds the entry
 //! that OpenTofu writes for each, and people and all rules treat both engines alike.
 
-use plangate_bundle::EphemeralBlock;
-use serde::Deserialize;
-use serde_json::json;
-use serde_json::value::RawValue;
+use std::collections::BTreeMap;
 
-use crate::error::Result;
+use plangate_bundle::EphemeralBlock;
+use plangate_records::failure::FailureReason;
+use serde::Deserialize;
+use serde_json::value::{RawValue, to_raw_value};
+use serde_json::{Value, json};
+
+use crate::error::{Result, RunnerError};
 use crate::phases::plan_document;
 
-/// The document with an entry in `resource_changes` for each block.
-pub(super) fn added_to(mut document: Vec<u8>, blocks: &[EphemeralBlock]) -> Result<Vec<u8>> {
+/// The document with an entry in `resource_changes` for each block. The engine's values keep their bytes.
+pub(super) fn added_to(document: Vec<u8>, blocks: &[EphemeralBlock]) -> Result<Vec<u8>> {
     #[derive(Deserialize)]
-    struct Document<'d> {
-        #[serde(borrow)]
-        resource_changes: Option<&'d RawValue>,
+    struct Changes {
+        #[serde(default)]
+        resource_changes: Vec<Box<RawValue>>,
     }
     if blocks.is_empty() {
         return Ok(document);
     }
-    let entries = Vec::from_iter(blocks.iter().map(entry)).join(",");
-    let Document { resource_changes } = plan_document::read(&document)?;
-    let (end, added) = match resource_changes.map(RawValue::get) {
-        None => (document.trim_ascii_end().len(), format!(r#","resource_changes":[{entries}]"#)),
-        Some(list) => {
-            let end = list.as_ptr().addr() - document.as_ptr().addr() + list.len();
-            (end, if list.contains('{') { format!(",{entries}") } else { entries })
-        }
-    };
-    // Before the bracket that closes the document or the list.
-    document.splice(end - 1..end - 1, added.into_bytes());
-    Ok(document)
+    let failed = |_| RunnerError::failed(FailureReason::PlanUnparseable, "the plan JSON cannot be written");
+
+    let Changes { mut resource_changes } = plan_document::read(&document)?;
+    for block in blocks {
+        resource_changes.push(to_raw_value(&entry(block)).map_err(failed)?);
+    }
+    let resource_changes = to_raw_value(&resource_changes).map_err(failed)?;
+
+    let mut fields: BTreeMap<String, &RawValue> = plan_document::read(&document)?;
+    fields.insert("resource_changes".to_owned(), &resource_changes);
+    serde_json::to_vec(&fields).map_err(failed)
 }
 
-fn entry(EphemeralBlock { address, kind, provider }: &EphemeralBlock) -> String {
+fn entry(EphemeralBlock { address, kind, provider }: &EphemeralBlock) -> Value {
     let change = json!({"actions": ["open"], "before": null, "after": null});
     json!({"address": address, "mode": "ephemeral", "type": kind, "provider_name": provider, "change": change})
-        .to_string()
 }
 
 #[cfg(test)]
 mod tests {
-    use serde_json::Value;
-
     use super::*;
 
     #[test]
