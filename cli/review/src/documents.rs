@@ -67,7 +67,7 @@ pub(crate) fn is_one_object(bytes: &[u8]) -> bool {
     bytes.starts_with(b"{") && Reader::new(bytes).is_ok_and(|mut reader| reader.skip().is_ok() && reader.end().is_ok())
 }
 
-/// A file that begins in UTF-16 is read as that to its end.
+/// A file that begins in UTF-16 is decoded as that to its end. A plan that was appended in UTF-8 would pass for a log line, unreviewed.
 fn is_misread_as_utf16(text: &[u8]) -> bool {
     let original = || Vec::from_iter(String::from_utf8_lossy(text).encode_utf16().flat_map(u16::to_le_bytes));
     !text.is_ascii() && memmem::find(&original(), b"format_version").is_some()

@@ -6,7 +6,7 @@ use std::time::SystemTime;
 
 use plangate_bundle::Dialect;
 use plangate_files::FileError;
-use plangate_files::text_file::{PLAN_DOCUMENT_LIMIT, read_text};
+use plangate_files::text_file::{PLAN_DOCUMENT_LIMIT, read_engine_output};
 use serde::{Deserialize, Serialize};
 
 pub(crate) struct EngineLog {
@@ -68,7 +68,7 @@ pub(crate) struct Position {
 impl EngineLog {
     /// Skips the lines of other programs, such as Terragrunt.
     pub(crate) fn read(path: &Path) -> Result<Self, FileError> {
-        let bytes = read_text(path, PLAN_DOCUMENT_LIMIT)?;
+        let bytes = read_engine_output(path, PLAN_DOCUMENT_LIMIT)?;
         let lines = bytes.split(|byte| *byte == b'\n');
         let events = lines.filter_map(|line| {
             serde_json::from_slice::<Event>(line.get(memchr::memmem::find(line, b"{\"@level\"")?..)?).ok()

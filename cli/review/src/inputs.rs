@@ -5,7 +5,7 @@ use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
 use plangate_files::FileError;
-use plangate_files::text_file::{PLAN_DOCUMENT_LIMIT, read_text};
+use plangate_files::text_file::{PLAN_DOCUMENT_LIMIT, read_engine_output};
 use walkdir::{DirEntry, WalkDir};
 
 use crate::configuration::{TERRAGRUNT_CACHE, unit_of};
@@ -88,7 +88,7 @@ impl PlanInput {
         let cache_of = unit_of(path);
         let is_json_plan = || {
             (input.starts_like_plan_json || name.ends_with(".json") && cache_of.is_none())
-                && !read_text(path, PLAN_DOCUMENT_LIMIT).is_ok_and(|bytes| is_unrelated_json(&bytes))
+                && !read_engine_output(path, PLAN_DOCUMENT_LIMIT).is_ok_and(|bytes| is_unrelated_json(&bytes))
         };
         let is_plan = input.is_binary || is_named_plan || is_json_plan();
         (is_plan && cache_of.is_none_or(|unit| is_written_in_cache(path, unit, input.is_binary))).then_some(input)

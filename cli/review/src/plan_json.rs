@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use plangate_base::digest::Digest;
 use plangate_files::FileError;
-use plangate_files::text_file::{PLAN_DOCUMENT_LIMIT, read_text};
+use plangate_files::text_file::{PLAN_DOCUMENT_LIMIT, read_engine_output};
 use plangate_plan::document::{DocumentError, PlanDocument};
 use plangate_secrets::{RedactionPolicy, SecretSearch};
 use serde::{Deserialize, Serialize};
@@ -44,7 +44,7 @@ impl PlanJson {
             return vec![Err(FileError::invalid(directory, "`--configuration` needs a directory"))];
         }
 
-        match read_text(path, PLAN_DOCUMENT_LIMIT) {
+        match read_engine_output(path, PLAN_DOCUMENT_LIMIT) {
             Ok(bytes) => Self::split(path, bytes, configuration.or_else(|| directory_of(path))),
             Err(error) => vec![Err(error)],
         }

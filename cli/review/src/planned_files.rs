@@ -46,9 +46,8 @@ impl PlannedFiles {
         let path = self.directory.join(&range.filename);
         let Some(text) = path.is_file().then(|| std::fs::read_to_string(path).ok()).flatten() else { return false };
 
-        let plain = |line: &str| line.trim_start_matches('\u{feff}').trim().to_owned();
         let lines = text.lines().skip(snippet.start_line.unwrap_or(range.start.line).saturating_sub(1));
-        lines.take(snippet.code.lines().count().max(1)).map(plain).eq(snippet.code.lines().map(plain))
+        lines.take(snippet.code.lines().count().max(1)).map(str::trim).eq(snippet.code.lines().map(str::trim))
     }
 
     pub(crate) fn why_withheld(&self, diagnostic: &RawDiagnostic) -> Option<Withholding> {

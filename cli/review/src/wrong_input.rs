@@ -1,7 +1,6 @@
 //! Recognizes what people pass in place of plan JSON, and says what to run instead. No message quotes the file.
 
 use plangate_base::display::{inert, shell_word};
-use plangate_bundle::encoding::GZIP;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::Value;
@@ -81,14 +80,13 @@ pub(crate) fn diagnose(bytes: &[u8], path: &str) -> Option<String> {
             "this is a binary plan file; run `plangate review {path}`, or pass the output of `terraform show -json {path}` (or `tofu`)"
         ),
         _ if bytes.starts_with(ZIP) => "this is a zip archive; unpack it first".to_owned(),
-        _ if bytes.starts_with(GZIP) => "this gzip file is damaged or too large; create it again".to_owned(),
-        Err(_) => {
-            "this is not text in UTF-8 or UTF-16; in PowerShell, save it with `| Out-File -Encoding utf8`".to_owned()
-        }
-        Ok(text) => match TopLevelFields::parse(bytes) {
+        Ok(text) if !text.contains('\0') => match TopLevelFields::parse(bytes) {
             Some((fields, _)) => diagnose_json(&fields, &path)?,
             None => format!("{}; {HOW_TO_PLAN}", diagnose_text(text)?),
         },
+        _ => "this is not text in UTF-8, or in UTF-16 with a byte order mark; in PowerShell, save it with \
+              `| Out-File -Encoding utf8`"
+            .to_owned(),
     })
 }
 

@@ -5,6 +5,7 @@ use std::str::FromStr;
 
 use clap::{Args, Subcommand};
 use plangate_base::ids::{Person, WorkspaceId};
+use plangate_files::yaml;
 use plangate_signed_approvals::{KeyError, PublicKey};
 
 use super::propose::person;
@@ -96,7 +97,7 @@ impl FromStr for NewKeys {
 /// The keys in a file, one on each line.
 fn read_keys(path: &Path) -> Result<Vec<PublicKey>, String> {
     let text = read_text(path, KEYS_LIMIT).map_err(|error| error.to_string())?;
-    let text = String::from_utf8_lossy(&text);
+    let text = yaml::utf8(text).map_err(|error| error.to_string())?;
     if text.contains("PRIVATE KEY-----") {
         return Err(
             "the file contains a private key: pass the public key file instead, which ends with .pub".to_owned()

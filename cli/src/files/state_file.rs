@@ -1,10 +1,9 @@
-//! The state file of an engine, as people save it. A file that is something else is refused with its kind, and no error contains a
+//! The state file of an engine. A file that is something else is refused with its kind, and no error contains a
 //! value.
 
 use std::collections::BTreeSet;
 
 use plangate_base::version;
-use plangate_bundle::encoding::without_mark;
 use plangate_plan::provider_target::account_of;
 use plangate_plan::state::State;
 use plangate_records::settings::plain;
@@ -37,10 +36,6 @@ impl StateFile {
     /// # Errors
     /// What the file is instead, and what to do.
     pub(crate) fn parse(bytes: Vec<u8>, encrypted: bool) -> Result<Self, String> {
-        let bytes = without_mark(&bytes).unwrap_or(bytes);
-        if matches!(bytes.as_slice(), [0xff, 0xfe, ..] | [0xfe, 0xff, ..]) {
-            return Err("the file contains invalid UTF-16 text".to_owned());
-        }
         if bytes.trim_ascii().is_empty() {
             return Err(format!("the file is empty; {PULL}"));
         }
@@ -143,6 +138,11 @@ fn count_resources(state: &State<'_>) -> Result<usize, String> {
 
 #[cfg(test)]
 mod tests {
+    use std::path::Path;
+
+    use plangate_files::text_file::decode_text;
+    use plangate_test_inputs::encodings::encodings;
+
     use super::*;
 
     const STATE: &str = r#"{"version":4,"terraform_version":"1.11.4","serial":7,"lineage":"l-1","outputs":{"é":{"value":"hunter2"}},
@@ -150,11 +150,8 @@ mod tests {
 
     #[test]
     fn a_state_is_read_in_each_encoding_that_people_save() {
-        let utf16 =
-            |unit: fn(u16) -> [u8; 2]| format!("\u{feff}{STATE}").encode_utf16().flat_map(unit).collect::<Vec<u8>>();
-        let utf8 = format!("\u{feff}{STATE}").into_bytes();
-        for bytes in [STATE.into(), utf8, utf16(u16::to_le_bytes), utf16(u16::to_be_bytes)] {
-            let state = StateFile::parse(bytes, false).unwrap();
+        for (_, bytes) in encodings(STATE) {
+            let state = StateFile::parse(decode_text(Path::new("state"), &bytes, 1000).unwrap(), false).unwrap();
             assert_eq!(state.bytes, STATE.as_bytes());
             assert_eq!((state.lineage.as_str(), state.serial, state.resources), ("l-1", 7, Some(2)));
         }
@@ -180,7 +177,7 @@ mod tests {
             let error = refused(text);
             assert!(error.contains(kind) && !error.contains("hunter2"), "{text}: {error}");
         }
-        let damaged = StateFile::parse(b"\xff\xfe\x00\xd8".to_vec(), false).unwrap_err();
+        let damaged = decode_text(Path::new("state"), b"\xff\xfe\x00\xd8", 1000).unwrap_err().to_string();
         assert!(damaged.contains("invalid UTF-16"), "{damaged}");
     }
 

@@ -9,7 +9,6 @@ use std::path::Path;
 
 use globset::GlobBuilder;
 use plangate_bundle::DEFAULT_WORKSPACE;
-use plangate_bundle::encoding::to_utf8;
 use plangate_files::yaml;
 use plangate_files::yaml::Written;
 use plangate_records::settings::repository::plain;
@@ -94,7 +93,7 @@ impl Atlantis {
             return Ok(Self::default());
         };
         let refused = |detail: String| invalid(Path::new(file), detail);
-        let text = yaml::utf8(to_utf8(read_text(&top.join(file), LIMIT)?, LIMIT));
+        let text = yaml::utf8(read_text(&top.join(file), LIMIT)?);
         let documents = text.and_then(|text| yaml::read(&text)).map_err(|error| refused(error.to_string()))?;
         let settings = documents.into_iter().next().map(with_texts).unwrap_or_default();
         let mut atlantis = Self { file, ..Self::default() };

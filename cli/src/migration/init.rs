@@ -18,6 +18,7 @@ use std::path::{Path, PathBuf};
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::RepositoryName;
 use plangate_bundle::{Backend, Git, SETTINGS_FILE_NAMES, Source};
+use plangate_files::yaml;
 use plangate_records::settings::repository::Assignment;
 
 use self::survey::{Inputs, Survey};
@@ -31,7 +32,7 @@ use super::selection::{Selection, in_repository};
 use crate::args::repo::RepoInit;
 use crate::error::CliError;
 use crate::exit::Exit;
-use crate::files::text_file::read_text;
+use crate::files::text_file::{invalid, read_text};
 use crate::format::inert;
 use crate::output::console::Console;
 use crate::repository::settings::{self, SettingsFile};
@@ -172,7 +173,8 @@ fn assignments_text(top: &Path, file: &SettingsFile, new: &[LocalWorkspace]) -> 
     }
     let path = top.join(&file.name);
     let text = if path.exists() { read_text(&path, settings::LIMIT)? } else { Vec::new() };
-    assignments::added(file, &String::from_utf8_lossy(&text), folders).map(Some)
+    let text = yaml::utf8(text).map_err(|error| invalid(&path, error))?;
+    assignments::added(file, &text, folders).map(Some)
 }
 
 /// Replaces files. All are prepared first, so that an error leaves them as they were.

@@ -18,7 +18,7 @@ use crate::args::documents::StateAdopt;
 use crate::error::CliError;
 use crate::exit::Exit;
 use crate::files::state_file::StateFile;
-use crate::files::text_file::{PLAN_DOCUMENT_LIMIT, invalid, read_file};
+use crate::files::text_file::{PLAN_DOCUMENT_LIMIT, invalid, read_text};
 use crate::format::{count, inert};
 use crate::operations::state::RemoteWorkspace;
 use crate::operations::state_roles::BreakGlassUser;
@@ -114,7 +114,7 @@ fn record(api: &Api<'_>, console: &Console, name: &str, step: MigrationStep, don
 }
 
 fn read_state(file: &Path, is_encrypted: bool) -> Result<StateFile, CliError> {
-    StateFile::parse(read_file(file, PLAN_DOCUMENT_LIMIT)?, is_encrypted).map_err(|detail| invalid(file, detail))
+    StateFile::parse(read_text(file, PLAN_DOCUMENT_LIMIT)?, is_encrypted).map_err(|detail| invalid(file, detail))
 }
 
 /// Returns the version that was written.

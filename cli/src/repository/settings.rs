@@ -4,14 +4,14 @@ use std::collections::{BTreeMap, HashMap};
 use std::path::Path;
 
 use plangate_bundle::SETTINGS_FILE_NAMES;
-use plangate_bundle::encoding::to_utf8;
+use plangate_files::text_file::decode_text;
 use plangate_files::yaml::{self, Spanned, YamlError};
 use plangate_records::settings::repository::RepositorySettings;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
 use crate::error::CliError;
-use crate::files::text_file::read_text;
+use crate::files::text_file::read_file;
 
 /// The maximum size of the settings, in bytes.
 pub(crate) const LIMIT: u64 = 1024 * 1024;
@@ -42,7 +42,7 @@ impl SettingsFile {
     pub(crate) fn read(top: &Path) -> Result<Option<Self>, CliError> {
         let mut found = None;
         for name in SETTINGS_FILE_NAMES {
-            match read_text(&top.join(name), LIMIT) {
+            match read_file(&top.join(name), LIMIT) {
                 Err(CliError::Read { source, .. }) if source.kind() == std::io::ErrorKind::NotFound => {}
                 Ok(_) if found.is_some() => return Err(two_files()),
                 text => found = Some(Self::parse(name, &text?)?),
@@ -54,7 +54,7 @@ impl SettingsFile {
     /// Parses the content of a file with this name, as people save it. An empty file has no settings.
     pub(crate) fn parse(name: &str, bytes: &[u8]) -> Result<Self, CliError> {
         let invalid = |error: YamlError| CliError::Usage(format!("`{name}`: {error}"));
-        let text = yaml::utf8(to_utf8(bytes.to_vec(), LIMIT)).map_err(invalid)?;
+        let text = yaml::utf8(decode_text(Path::new(name), bytes, LIMIT)?).map_err(invalid)?;
         let settings = yaml::read_as(&text).map_err(invalid)?;
         for written in yaml::read(&text).map_err(invalid)? {
             let variable_at =

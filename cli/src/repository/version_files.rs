@@ -43,6 +43,7 @@ pub(crate) fn requested_engines(top: &Path, folder: &str) -> Vec<RequestedEngine
 fn in_directory(top: &Path, directory: &Path) -> Vec<PinnedEngine> {
     let read = |name: &str| {
         let text = read_text(&top.join(directory).join(name), MAX_FILE_BYTES).unwrap_or_default();
+        // Version managers accept a comment in any encoding.
         String::from_utf8_lossy(&text).into_owned()
     };
     let lines = |name: &str| {

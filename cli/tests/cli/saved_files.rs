@@ -30,12 +30,14 @@ fn a_plan_in_any_encoding_has_the_projection_of_the_clean_file() {
     for (name, bytes) in [
         ("marked.json", format!("\u{feff}{PLAN}").into_bytes()),
         ("utf16.json", utf16(&PLAN.replace(',', ",\r\n"), true)),
-        ("bare-utf16.json", utf16(PLAN, false)),
     ] {
         save(name, &bytes);
         let found = said(top.path(), &["project", name]);
         assert_eq!((found.code, &found.out, &found.err), (0, &expected.out, &expected.err), "{name}");
     }
+    save("bare-utf16.json", &utf16(PLAN, false));
+    let found = said(top.path(), &["project", "bare-utf16.json"]);
+    assert!(found.code == 1 && found.err.contains("byte order mark"), "{found:?}");
     let warned = format!("Warning: \u{1b}[31mno configuration file\n{PLAN}\n");
     save("warned.json", warned.as_bytes());
     let found = said(top.path(), &["project", "warned.json"]);

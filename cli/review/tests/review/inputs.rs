@@ -1,4 +1,4 @@
-use plangate_test_inputs::encodings::encodings;
+use plangate_test_inputs::encodings::{encodings, gzip};
 use serde_json::json;
 
 use crate::project::{Project, SECRET, log_group, open_ssh, plan};
@@ -23,8 +23,11 @@ fn every_way_to_pass_a_plan_gives_the_same_result() {
     }
     let wrapped = ("wrapped", format!("{plan}\n::debug::stdout: {SECRET}\n").into_bytes());
     for (name, bytes) in encodings(&plan.to_string()).into_iter().chain([wrapped]) {
-        project.write("saved", bytes);
-        assert_eq!(result("saved"), expected, "{name}");
+        for content in [gzip(&bytes), bytes] {
+            project.write("plan.json", content);
+            assert_eq!(result("plan.json"), expected, "{name}");
+            assert_eq!(result("-"), expected, "{name} on standard input");
+        }
     }
 }
 
@@ -136,7 +139,8 @@ fn every_plan_of_a_file_is_reviewed_and_a_damaged_one_makes_the_review_incomplet
 
     let utf16 = Vec::from_iter(format!("{grave}\n").encode_utf16().flat_map(u16::to_le_bytes));
     let utf8 = format!("{:<200}", harmless.to_string()).into_bytes();
-    for parts in [[&utf8, &utf16], [&utf16, &utf8]] {
+    let marked = [b"\xff\xfe".as_slice(), &utf16].concat();
+    for parts in [[&utf8, &utf16], [&utf16, &utf8], [&utf8, &marked], [&marked, &utf8]] {
         project.write("plan.json", parts.map(Vec::as_slice).concat());
         assert_eq!(project.review("-").code, 1);
     }

@@ -38,6 +38,7 @@ static AUTHORITIES: OnceLock<RootCerts> = OnceLock::new();
 /// The text has no certificate, or a damaged one.
 pub fn trust_authorities(pem: &str) -> Result<(), &'static str> {
     let mut added = Vec::new();
+    // `aws ssm put-parameter` stores a file with its byte order mark, which would hide the first certificate.
     for item in parse_pem(pem.trim_start_matches('\u{feff}').as_bytes()) {
         if let PemItem::Certificate(certificate) = item.map_err(|_| "is not valid PEM")? {
             added.push(certificate);

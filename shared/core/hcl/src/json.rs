@@ -2,9 +2,10 @@
 
 use std::ops::Range;
 
+use serde::de::IgnoredAny;
 use serde_json::Value;
 
-use crate::parser::{MAX_NESTING_LEVELS, ParseResult, SyntaxError};
+use crate::parser::{MAX_NESTING_LEVELS, ParseResult, SyntaxError, refuse_utf16};
 use crate::quoting::escape_char;
 
 pub(crate) struct JsonNode {
@@ -31,8 +32,13 @@ pub(crate) struct JsonMember {
 
 impl JsonNode {
     pub(crate) fn parse(bytes: &[u8]) -> ParseResult<Self> {
-        let offset = if bytes.starts_with("\u{feff}".as_bytes()) { 3 } else { 0 };
-        let mut parser = JsonParser { bytes, offset, line: 1 };
+        refuse_utf16(bytes)?;
+        let mut parser = JsonParser { bytes, offset: 0, line: 1 };
+        // The engines accept the mark only in the native syntax.
+        if bytes.starts_with("\u{feff}".as_bytes()) {
+            return parser.fail("UTF-8 without a byte order mark (BOM)");
+        }
+
         let node = parser.parse_node(0)?;
         if parser.peek().is_none() { Ok(node) } else { parser.fail("the end of the file") }
     }
@@ -136,17 +142,30 @@ impl JsonParser<'_> {
 
     fn parse_scalar(&mut self) -> ParseResult<JsonValue> {
         let rest = self.bytes.get(self.offset..).unwrap_or_default();
-        let mut values = serde_json::Deserializer::from_slice(rest).into_iter();
-        let value = match values.next() {
-            Some(Ok(Value::Null)) => JsonValue::Null,
-            Some(Ok(Value::Bool(flag))) => JsonValue::Bool(flag),
-            Some(Ok(Value::Number(number))) => JsonValue::Number(number.to_string()),
-            Some(Ok(Value::String(text))) => JsonValue::String(text),
+        let mut tokens = serde_json::Deserializer::from_slice(rest).into_iter();
+        let Some(Ok(IgnoredAny)) = tokens.next() else { return self.fail("a JSON value") };
+        let token = rest.get(..tokens.byte_offset()).unwrap_or_default();
+
+        let value = match serde_json::from_str(&replace_invalid_bytes(token)) {
+            Ok(Value::Null) => JsonValue::Null,
+            Ok(Value::Bool(flag)) => JsonValue::Bool(flag),
+            Ok(Value::Number(number)) => JsonValue::Number(number.to_string()),
+            Ok(Value::String(text)) => JsonValue::String(text),
             _ => return self.fail("a JSON value"),
         };
-        self.offset += values.byte_offset();
+        self.offset += token.len();
         Ok(value)
     }
+}
+
+/// In a JSON string, the engines read each byte of invalid UTF-8 as U+FFFD. `from_utf8_lossy` would merge some.
+fn replace_invalid_bytes(bytes: &[u8]) -> String {
+    let mut text = String::with_capacity(bytes.len());
+    for chunk in bytes.utf8_chunks() {
+        text += chunk.valid();
+        text.extend(chunk.invalid().iter().map(|_| char::REPLACEMENT_CHARACTER));
+    }
+    text
 }
 
 /// A string of JSON is a template whose literal parts have no escapes.
@@ -182,6 +201,12 @@ fn quote_template(template: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn each_invalid_byte_of_a_string_is_replaced() {
+        let node = JsonNode::parse(b"\"x\xe2\x82y\xf6\"").unwrap();
+        assert!(matches!(node.value, JsonValue::String(text) if text == "x\u{fffd}\u{fffd}y\u{fffd}"));
+    }
 
     #[test]
     fn a_template_of_json_keeps_its_meaning() {

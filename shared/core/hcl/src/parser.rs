@@ -24,11 +24,22 @@ pub(crate) type ParseResult<T> = Result<T, SyntaxError>;
 
 /// Parses a file. As in the engines, only comments may contain invalid UTF-8.
 pub fn parse(bytes: &[u8]) -> ParseResult<Body> {
+    refuse_utf16(bytes)?;
     let mut parser = Parser::new(bytes, 1);
     parser.take("\u{feff}");
 
     let body = parser.parse_body()?;
     if parser.rest.is_empty() { Ok(body) } else { parser.fail("a name") }
+}
+
+/// The parsers would refuse UTF-16 too, but without the cause, which an editor does not show.
+pub(crate) fn refuse_utf16(bytes: &[u8]) -> ParseResult<()> {
+    match bytes {
+        [0xff, 0xfe, ..] | [0xfe, 0xff, ..] => {
+            Err(SyntaxError { line: 1, expected: "UTF-8, but the file is saved as UTF-16" })
+        }
+        _ => Ok(()),
+    }
 }
 
 /// Parses a template file, or a JSON string that starts at `line`.

@@ -40,7 +40,7 @@ pub fn read(text: &str) -> Yaml<'_> {
         bytes_left: text.len().saturating_mul(MAX_COPY_FACTOR).min(MAX_COPIED_BYTES),
     };
 
-    for event in Parser::new_from_str(text.trim_start_matches('\u{feff}')) {
+    for event in Parser::new_from_str(text) {
         match event {
             Ok((event, span)) if builder.open.len() < MAX_DEPTH => {
                 builder.take(event, span.start.line() < span.end.line())

@@ -82,7 +82,7 @@ impl Rules {
         functions::add_to(&mut engine).map_err(|error| Mistake::of_engine(RuleError::Module, &error.to_string()))?;
         engine.set_strict_builtin_errors(true);
         for (name, text) in &rules.modules {
-            // Editors on Windows save a byte order mark.
+            // A stored policy can have a byte order mark, because the API takes its text as it is.
             let text = text.trim_start_matches('\u{feff}').to_owned();
             if let Some(line) = nesting::too_deep(&text) {
                 let message = format!("brackets are nested more than {} levels deep", nesting::MAX_NESTING);

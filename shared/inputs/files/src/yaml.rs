@@ -3,7 +3,7 @@
 //! The writer is not that of `serde-saphyr`, which leaves bidirectional overrides and invisible characters unescaped, so
 //! that a diff could look other than it is. It also writes the exact numbers of `serde_json` as objects.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use plangate_base::display::{inert, is_escaped};
@@ -12,6 +12,7 @@ use serde::de::{Deserialize, DeserializeOwned, Deserializer, MapAccess, SeqAcces
 use serde_json::{Map, Number, Value};
 pub use serde_saphyr::Spanned;
 use serde_saphyr::budget::BudgetBreach;
+use serde_saphyr::granit_parser::{Event, Parser, ScalarStyle};
 use serde_saphyr::{MessageFormatter as _, UserMessageFormatter};
 
 /// More than a control plane can have, of all kinds together.
@@ -58,6 +59,10 @@ impl fmt::Display for YamlError {
 /// # Errors
 /// It is not in UTF-8.
 pub fn utf8(bytes: Vec<u8>) -> Result<String, YamlError> {
+    // UTF-16 without a byte order mark can be valid UTF-8, with a zero beside each letter.
+    if bytes.contains(&0) {
+        return Err(YamlError::new(None, "the file is not UTF-8 text: save it as UTF-8"));
+    }
     String::from_utf8(bytes).map_err(|error| {
         let valid = error.as_bytes().iter().take(error.utf8_error().valid_up_to());
         let line = 1 + valid.filter(|byte| **byte == b'\n').count() as u64;
@@ -95,32 +100,30 @@ fn options(text: &str) -> serde_saphyr::Options {
 /// Refuses a no-break space where YAML needs a space: before the line, or behind the colon of its key. Inside of texts, the character is
 /// allowed.
 pub fn check_spaces(text: &str) -> Result<(), YamlError> {
-    // The column of the key or the hyphen before a text of several lines. The lines of the text have a larger indent.
-    let mut block: Option<usize> = None;
-    for (number, line) in (1..).zip(text.lines()) {
-        let indent = line.len() - line.trim_start_matches(' ').len();
-        if block.is_some_and(|column| indent > column || line.trim_matches(' ').is_empty()) {
-            continue;
-        }
-        block = None;
+    let is_misplaced = |line: &str| {
         let content = line.trim_start_matches([' ', '-']);
-        if content.starts_with('#') {
-            continue;
-        }
         let value = content.split_once(':').map_or("", |(_, value)| value);
-        if [content, value].iter().any(|part| part.starts_with('\u{a0}')) {
-            let problem = "this line has a no-break space, probably from copied text; YAML does not read it as a space, so \
-                 replace it with one";
-            return Err(YamlError::new(Some(number), problem));
-        }
-        let last = content.split(" #").next().and_then(|content| content.split_whitespace().next_back());
-        if last.is_some_and(|word| word.starts_with(['|', '>'])) {
-            let start = line.len() - content.len();
-            let hyphen = line.get(..start).and_then(|before| before.rfind('-'));
-            block = if content.starts_with(['|', '>']) { hyphen } else { Some(start) };
+        !content.starts_with('#') && (content.starts_with('\u{a0}') || value.starts_with('\u{a0}'))
+    };
+    if !text.lines().any(is_misplaced) {
+        return Ok(());
+    }
+
+    let mut block_lines = BTreeSet::new();
+    for (event, span) in Parser::new_from_str(text).map_while(Result::ok) {
+        if let Event::Scalar { style: ScalarStyle::Literal { .. } | ScalarStyle::Folded { .. }, .. } = event {
+            let ends_with_file = span.end.byte_offset() == Some(text.len());
+            block_lines.extend(span.start.line()..span.end.line() + usize::from(ends_with_file));
         }
     }
-    Ok(())
+    match (1..).zip(text.lines()).find(|(number, line)| is_misplaced(line) && !block_lines.contains(number)) {
+        Some((number, _)) => {
+            let problem = "this line has a no-break space, probably from copied text; YAML does not read it as a space, so \
+                 replace it with one";
+            Err(YamlError::new(Some(number as u64), problem))
+        }
+        None => Ok(()),
+    }
 }
 
 /// The error in plain words, without the text around it, which the message has again.
@@ -460,6 +463,9 @@ mod tests {
             ("a: |\n  ~b:~c\n\n  d:~e\nf:~g\n", Some(5)),
             ("- a: >- # why\n    b:~c\n  d:~e\n", Some(3)),
             ("- |\n b:~c\n- d:~e\n", Some(3)),
+            ("a: |\n  b:~c", None),
+            ("a: |\nb:~c", Some(2)),
+            ("a: |\n  b\n~~c: 1\n", Some(3)),
             ("a: \"Achtung:~nur nachts\"\nb: c:~d\n# e:~f\n", None),
         ] {
             assert_eq!(check_spaces(&text.replace('~', "\u{a0}")).err().and_then(|error| error.line), line, "{text}");

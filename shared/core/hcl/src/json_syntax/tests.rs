@@ -110,7 +110,7 @@ fn a_file_that_cannot_be_read_whole_is_refused() {
 
 #[test]
 fn an_argument_has_its_lines_and_its_text_in_the_native_syntax() {
-    let text = "\u{feff}{\"locals\": {\"b\": \"a\",\n\"a\": {\"k\":\n[1, \"\\\"${x}\"]}}}";
+    let text = "{\"locals\": {\"b\": \"a\",\n\"a\": {\"k\":\n[1, \"\\\"${x}\"]}}}";
     let file = ConfigFile::parse("a.tf.json", text.as_bytes()).unwrap();
     let attribute = file.body.blocks[0].body.attribute("a").unwrap();
     assert_eq!([attribute.line, attribute.end_line], [2, 3]);

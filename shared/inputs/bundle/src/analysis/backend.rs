@@ -15,7 +15,6 @@ use crate::configuration::check::join;
 use crate::configuration::config::parse_hcl;
 use crate::configuration::values::parse_variable_file;
 use crate::content::names::printable;
-use crate::encoding::to_utf8;
 use crate::{BundleError, Limits, Value};
 
 const REMOTE_STATE: &str = "remote_state";
@@ -158,7 +157,7 @@ fn read_entry(
     let (place, body) = match entry {
         Value::File { name, content } => {
             let path = join(folder, name).unwrap_or_else(|| name.clone());
-            let body = read_file(&path, content, limits)?;
+            let body = parse_variable_file(&path, content, limits)?;
             (path, body)
         }
         Value::Variable { name, .. } if name.is_empty() || name.trim() != name => {
@@ -183,11 +182,6 @@ fn read_entry(
         return Err(invalid(&format!("{place}:{}", again.line), &again.key, None, "set only once"));
     }
     Ok(settings_in(scope, Some(&place), &body))
-}
-
-/// Parses a backend file or a variable file.
-fn read_file(path: &str, content: &[u8], limits: &Limits) -> Result<Body, BundleError> {
-    parse_variable_file(path, &to_utf8(content.to_vec(), limits.configuration_file_bytes), limits)
 }
 
 /// Refuses a setting that no engine has, and a bucket or region that cannot exist.
@@ -277,7 +271,7 @@ fn check_variable_files(
     for value in values {
         let Value::File { name, content } = value else { continue };
         let path = join(folder, name).unwrap_or_else(|| name.clone());
-        let body = read_file(&path, content, limits)?;
+        let body = parse_variable_file(&path, content, limits)?;
         if let Some(one) = body.attributes.iter().find(|one| used.contains(one.key.as_str()) && is_unquoted(&one.value))
         {
             let detail = format!("line {}: expected `true`, `false` or a text in double quotes", one.line);

@@ -4,12 +4,13 @@
 //! and the last match decides. So `exports/` leaves out what is in a folder, and `exports` only a file of that name.
 
 use std::collections::BTreeSet;
-use std::io;
+use std::fs::File;
+use std::io::{self, Read as _};
 use std::path::Path;
 
 use regex::Regex;
 
-use crate::encoding::to_utf8;
+use crate::encoding::decoder;
 use crate::{BundleError, Limits};
 
 /// The name of the file.
@@ -43,11 +44,15 @@ impl IgnoreFile {
                 let name = Path::new(folder).join(IGNORE_FILE_NAME);
                 return Err(BundleError::TooLarge { what: format!("file `{}`", name.display()), limit });
             }
-            let bytes = to_utf8(std::fs::read(&path).map_err(BundleError::io("read", &path))?, limit);
+            let mut bytes = Vec::new();
+            let read = File::open(&path).and_then(|file| decoder(file).read_to_end(&mut bytes));
+            read.map_err(BundleError::io("read", &path))?;
+            // A comment can be in any encoding.
             let text = String::from_utf8_lossy(&bytes);
             // A pattern that is misread would let its files into the bundle.
-            let is_misread =
-                |line: &str| line.contains('\0') || line.contains('\u{fffd}') && !line.trim().starts_with('#');
+            let is_misread = |line: &str| {
+                line.contains('\0') || (line.contains(['\u{fffd}', '\u{feff}']) && !line.trim().starts_with('#'))
+            };
             if text.split(['\n', '\r']).any(is_misread) {
                 return Err(BundleError::io("read", path)(io::Error::other(
                     "the file's encoding is not recognized; save it as UTF-8",
@@ -60,7 +65,7 @@ impl IgnoreFile {
 
     /// Reads the text of the ignore file in `folder`. An invalid pattern is an error, because its files would be uploaded.
     fn read(folder: &str, text: &str) -> io::Result<Self> {
-        let lines = text.trim_start_matches('\u{feff}').lines().flat_map(|line| line.split('\r')).map(str::trim);
+        let lines = text.lines().flat_map(|line| line.split('\r')).map(str::trim);
         let mut rules = Vec::new();
         for (line, number) in lines.zip(1..).filter(|(line, _)| !line.is_empty() && !line.starts_with('#')) {
             let (keeps, pattern) = line.strip_prefix('!').map_or((false, line), |rest| (true, rest));
@@ -116,7 +121,8 @@ mod tests {
 
     #[test]
     fn patterns_match_as_in_hcp_terraform() {
-        let text = "\u{feff}# comment\r\n\r\nexports/\r\n*.log\r\n!keep.log\r\n/top.txt\r\na/**/b.txt\r\nimage-?.png\r\n[ab].csv\r\n";
+        let text =
+            "# comment\r\n\r\nexports/\r\n*.log\r\n!keep.log\r\n/top.txt\r\na/**/b.txt\r\nimage-?.png\r\n[ab].csv\r\n";
         let file = IgnoreFile::read("", text).unwrap();
         for ignored in [
             "exports/list.txt",

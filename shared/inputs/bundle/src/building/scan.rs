@@ -16,7 +16,7 @@ use crate::configuration::values::is_found;
 use crate::content::archive::check_target;
 use crate::content::names::{Disposition, MODULES, check_path, fate, is_value_file, printable};
 use crate::content::tree::{Layout, Node};
-use crate::encoding;
+use crate::encoding::decoder;
 use crate::{BundleError, Limits, Source};
 
 /// What a scan has to observe.
@@ -155,18 +155,19 @@ fn is_plan_or_state(disk: &Path) -> Result<bool, BundleError> {
     let mut file = fs::File::open(disk).map_err(BundleError::io("read", disk))?;
     let mut magic = Vec::new();
     file.by_ref().take(4).read_to_end(&mut magic).map_err(BundleError::io("read", disk))?;
-    let read = || fs::read(disk).map_err(BundleError::io("read", disk));
-    let json = match magic.as_slice() {
+    if magic == b"PK\x03\x04" {
         // Something else that begins like a zip is no plan.
-        b"PK\x03\x04" => {
-            return Ok(zip::ZipArchive::new(file).is_ok_and(|archive| archive.index_for_name("tfplan").is_some()));
-        }
-        // PowerShell saves UTF-16.
-        [b'{', ..] | [0xef, 0xbb, 0xbf, b'{'] | [0xff, 0xfe, b'{', 0] | [0xfe, 0xff, 0, b'{'] => read()?,
-        _ => return Ok(false),
-    };
-    // A damaged text still has its secrets.
-    let json = encoding::marked(&json).map_or(json, |decoded| decoded.text);
+        return Ok(zip::ZipArchive::new(file).is_ok_and(|archive| archive.index_for_name("tfplan").is_some()));
+    }
+
+    // PowerShell saves UTF-16. A text with damaged characters counts too, because it still has its secrets.
+    let mut text = decoder(magic.as_slice().chain(file));
+    let mut json = Vec::new();
+    text.by_ref().take(1).read_to_end(&mut json).map_err(BundleError::io("read", disk))?;
+    if json != b"{" {
+        return Ok(false);
+    }
+    text.read_to_end(&mut json).map_err(BundleError::io("read", disk))?;
     let outline = Outline::deserialize(&mut serde_json::Deserializer::from_slice(&json));
     Ok(outline.is_ok_and(|outline| {
         outline.format_version.is_some() && (outline.planned_values.is_some() || outline.values.is_some())

@@ -10,7 +10,7 @@ use serde_json::value::RawValue;
 
 use crate::analysis::definitions::configuration_files;
 use crate::configuration::check::join;
-use crate::configuration::config::{parse_hcl, read_file, variables, without_mark};
+use crate::configuration::config::{parse_hcl, read_file, variables};
 use crate::configuration::values::{is_found, is_json, names_in_file};
 use crate::{BundleError, Limits, Source, Value};
 
@@ -57,7 +57,7 @@ impl VariableFile {
             return Ok((found.span.clone(), expression(value)));
         }
         let line_end = if self.content.windows(2).any(|two| two == b"\r\n") { "\r\n" } else { "\n" };
-        let is_open = !matches!(without_mark(&self.content).last(), None | Some(b'\n'));
+        let is_open = !matches!(self.content.last(), None | Some(b'\n'));
         let before = if is_open { line_end } else { "" };
         let end = self.content.len();
         Ok((end..end, format!("{before}{variable} = {}{line_end}", expression(value))))
@@ -65,8 +65,7 @@ impl VariableFile {
 
     fn place_in_json(&self, variable: &str, value: &Json) -> Result<(Range<usize>, String), BundleError> {
         let unparseable = |detail: String| BundleError::ConfigurationUnparseable { path: self.path.clone(), detail };
-        let mark = self.content.len() - without_mark(&self.content).len();
-        let text = std::str::from_utf8(without_mark(&self.content)).map_err(|error| unparseable(error.to_string()))?;
+        let text = std::str::from_utf8(&self.content).map_err(|error| unparseable(error.to_string()))?;
         let members: BTreeMap<String, &RawValue> =
             serde_json::from_str(text).map_err(|error| unparseable(format!("line {}", error.line())))?;
         // The values are parts of the text.
@@ -75,7 +74,7 @@ impl VariableFile {
             start..start + raw.get().len()
         };
         if let Some(found) = members.get(variable).map(|raw| place(raw)) {
-            return Ok((found.start + mark..found.end + mark, value.to_string()));
+            return Ok((found, value.to_string()));
         }
         let member = format!("{}: {value}", Json::from(variable));
         let begin = text.find('{').map_or(0, |at| at + 1);
@@ -89,7 +88,7 @@ impl VariableFile {
             }
             None => (begin, member),
         };
-        Ok((at + mark..at + mark, text))
+        Ok((at..at, text))
     }
 }
 

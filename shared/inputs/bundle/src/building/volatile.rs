@@ -16,11 +16,12 @@ use crate::configuration::check::walk_captured;
 use crate::configuration::notes::Notes;
 use crate::content::archive::read_archive;
 use crate::content::tree::Tree;
-use crate::encoding::GZIP;
 use crate::{BundleError, Dialect, Limits, Source};
 
 /// The first bytes of a zip file.
 const ZIP: &[u8] = b"PK\x03\x04";
+/// The first bytes of a gzip file.
+const GZIP: &[u8] = &[0x1f, 0x8b];
 
 /// How far a time in an archive can be from the archive's own to count as that of its build. Zip files have no time zone.
 const MAX_BUILD_SECONDS: u64 = 3 * 24 * 3600;

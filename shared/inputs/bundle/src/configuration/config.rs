@@ -215,11 +215,6 @@ pub(crate) fn unparseable(path: &str, error: &SyntaxError) -> BundleError {
     BundleError::ConfigurationUnparseable { path: path.to_owned(), detail: error.to_string() }
 }
 
-/// Engines pass over a byte order mark.
-pub(crate) fn without_mark(bytes: &[u8]) -> &[u8] {
-    bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes)
-}
-
 #[cfg(test)]
 pub(crate) mod tests {
     use std::sync::Arc;

@@ -13,7 +13,6 @@ use crate::configuration::config::{Variable, parse_hcl, unparseable};
 use crate::configuration::literals::Literals;
 use crate::content::placeholder::require_content;
 use crate::content::tree::Tree;
-use crate::encoding::to_utf8;
 use crate::{BundleError, Limits};
 
 /// The beginning of the names of a proposal's variable files. Engines read these files in the order of their names, and `~` is
@@ -73,18 +72,18 @@ impl Value {
 /// The value that wins for each variable. A file that does not parse gives none, and is refused where it is used.
 pub(crate) fn expressions(values: &[Value], variables: &BTreeMap<String, Variable>) -> BTreeMap<String, Expression> {
     let limits = Limits::default();
-    let assignments = |name: &str, content: Vec<u8>| {
-        let file = parse_variable_file(name, &to_utf8(content, limits.configuration_file_bytes), &limits);
+    let assignments = |name: &str, content: &[u8]| {
+        let file = parse_variable_file(name, content, &limits);
         file.unwrap_or_default().attributes.into_iter().map(|given| (given.key, given.value))
     };
     let mut all = BTreeMap::new();
     for value in values {
         match value {
-            Value::File { name, content } => all.extend(assignments(name, content.clone())),
+            Value::File { name, content } => all.extend(assignments(name, content)),
             Value::Variable { name, value }
                 if variables.get(name).is_some_and(|variable| variable.is_text == Some(false)) =>
             {
-                all.extend(assignments("", format!("{name} = {value}\n").into_bytes()));
+                all.extend(assignments("", format!("{name} = {value}\n").as_bytes()));
             }
             Value::Variable { name, value } => all.extend([(name.clone(), Expression::String(value.clone()))]),
         }
@@ -115,9 +114,8 @@ pub(crate) fn files(
         let file = |ending: &str| format!("{PROPOSED}{number:04}{public}.auto.tfvars{ending}");
         let (names, file) = match value {
             Value::File { name, content } => {
-                let content = to_utf8(content.clone(), limits.configuration_file_bytes);
-                let names = names_in_file(name, &content, limits)?;
-                (names, ValueFile { name: file(if is_json(name) { ".json" } else { "" }), content })
+                let names = names_in_file(name, content, limits)?;
+                (names, ValueFile { name: file(if is_json(name) { ".json" } else { "" }), content: content.clone() })
             }
             Value::Variable { name, value } => {
                 let Some(variable) = variables.get(name) else {
@@ -257,10 +255,8 @@ pub(crate) fn constant_in(text: &str) -> Option<Json> {
 
 /// The values in a variable file.
 pub fn constants_in_file(path: &str, content: &[u8], limits: &Limits) -> Result<BTreeMap<String, Json>, BundleError> {
-    require_content(path, content)?;
-    let content = to_utf8(content.to_vec(), limits.configuration_file_bytes);
     let mut values = BTreeMap::new();
-    for given in parse_variable_file(path, &content, limits)?.attributes {
+    for given in parse_variable_file(path, content, limits)?.attributes {
         let Some(value) = constant(&given.value) else {
             let detail = format!("line {}: expected a constant", given.line);
             return Err(BundleError::ConfigurationUnparseable { path: path.to_owned(), detail });

@@ -183,7 +183,7 @@ fn the_texts_of_secret_variables_are_known_before_an_engine_runs() {
         ("main.tf", variables),
         ("m/main.tf.json", r#"{"variable": {"inner": {"sensitive": true, "default": ["in-module"]}}}"#),
         ("terraform.tfvars", "a = { key = \"in-file\" }\nshown = \"no-secret-either\"\n"),
-        ("x.auto.tfvars.json", "\u{feff}{\"b\": \"in-json\"}"),
+        ("x.auto.tfvars.json", "{\"b\": \"in-json\"}"),
     ]);
     let unpacked = tempfile::tempdir().unwrap();
     let bundle = unpack(&build(&folder).unwrap(), &unpacked);
