@@ -4,7 +4,7 @@
 //! and the last match decides. So `exports/` leaves out what is in a folder, and `exports` only a file of that name.
 
 use std::collections::BTreeSet;
-use std::fs::File;
+use std::fs;
 use std::io::{self, Read as _};
 use std::path::Path;
 
@@ -45,7 +45,7 @@ impl IgnoreFile {
                 return Err(BundleError::TooLarge { what: format!("file `{}`", name.display()), limit });
             }
             let mut bytes = Vec::new();
-            let read = File::open(&path).and_then(|file| decoder(file).read_to_end(&mut bytes));
+            let read = fs::File::open(&path).and_then(|file| decoder(file).read_to_end(&mut bytes));
             read.map_err(BundleError::io("read", &path))?;
             // A comment can be in any encoding.
             let text = String::from_utf8_lossy(&bytes);
@@ -146,7 +146,7 @@ mod tests {
     fn an_invalid_pattern_is_named_with_its_file_and_line() {
         let top = tempfile::tempdir().unwrap();
         for line_end in ["\n", "\r\n", "\r"] {
-            std::fs::write(top.path().join(IGNORE_FILE_NAME), ["# [", "", "keys[12.pem"].join(line_end)).unwrap();
+            fs::write(top.path().join(IGNORE_FILE_NAME), ["# [", "", "keys[12.pem"].join(line_end)).unwrap();
             let error = IgnoreFile::all(top.path(), "", &Limits::default()).unwrap_err().to_string();
             assert!(error.contains(IGNORE_FILE_NAME), "{error}");
             assert!(error.contains(r#"line 3 has the invalid pattern "keys[12.pem""#), "{error}");
@@ -157,7 +157,7 @@ mod tests {
     #[test]
     fn a_file_beyond_the_limit_is_refused_by_its_size() {
         let top = tempfile::tempdir().unwrap();
-        std::fs::File::create(top.path().join(IGNORE_FILE_NAME)).unwrap().set_len(1 << 30).unwrap();
+        fs::File::create(top.path().join(IGNORE_FILE_NAME)).unwrap().set_len(1 << 30).unwrap();
         let refused = IgnoreFile::all(top.path(), "", &Limits::default()).err().unwrap();
         assert!(refused.to_string().starts_with("the file `.terraformignore` exceeds 4194304 bytes"), "{refused}");
     }

@@ -84,7 +84,9 @@ fn working_data_states_and_plans_are_left_out() {
         ("shown.json", r#"{"format_version":"1.0","terraform_version":"1.9.0","values":{"outputs":{}}}"#),
     ]);
     let in_powershell: Vec<u8> = format!("\u{feff}{PLAN}\r\n").encode_utf16().flat_map(u16::to_le_bytes).collect();
+    fs::write(dir.path().join("damaged.json"), [in_powershell.as_slice(), b"\x00\xd8"].concat()).unwrap();
     fs::write(dir.path().join("windows.json"), in_powershell).unwrap();
+    fs::write(dir.path().join("marked.json"), format!("\u{feff}{PLAN}")).unwrap();
     for (name, member) in [("saved", "tfplan"), ("code.zip", "index.js")] {
         let mut zip = zip::ZipWriter::new(File::create(dir.path().join(name)).unwrap());
         zip.start_file(member, zip::write::SimpleFileOptions::default()).unwrap();
