@@ -31,6 +31,8 @@ SAVED = {
     "UTF-16 without a mark": lambda text: text.encode("utf-16-le"),
     "Latin-1 in a string": lambda text: text.replace("X", "größe").encode("latin-1"),
     "Latin-1 in a comment": lambda text: f"# größe\n{text}".encode("latin-1"),
+    "no-break spaces": lambda text: text.replace(" ", "\u00a0").encode(),
+    "typographic quotes": lambda text: text.replace('"X"', "\u201cX\u201d").encode(),
     "gzip": lambda text: gzip.compress(text.encode()),
 }
 

@@ -84,6 +84,11 @@ const fn is_identifier_byte(byte: u8) -> bool {
     byte.is_ascii_alphanumeric() || byte == b'_' || byte == b'-' || !byte.is_ascii()
 }
 
+/// Copying text or joining files leaves these behind. The engines refuse them outside of strings and comments.
+fn is_pasted_character(character: char) -> bool {
+    character.is_whitespace() || matches!(character, '\u{200b}' | '\u{feff}' | '‘' | '’' | '“' | '”' | '„')
+}
+
 /// Tokens.
 impl<'a> Parser<'a> {
     const fn new(rest: &'a [u8], line: usize) -> Self {
@@ -159,10 +164,14 @@ impl<'a> Parser<'a> {
 
     fn parse_identifier(&mut self) -> ParseResult<String> {
         *self = self.lookahead();
-        match self.advance_while(is_identifier_byte) {
-            [] | [b'0'..=b'9' | b'-', ..] => self.fail("a name"),
-            name => self.decode_utf8(name).map(str::to_owned),
+        let name = match self.advance_while(is_identifier_byte) {
+            [] | [b'0'..=b'9' | b'-', ..] => return self.fail("a name"),
+            name => self.decode_utf8(name)?,
+        };
+        if name.contains(is_pasted_character) {
+            return self.fail("a name without invisible characters or typographic quotes");
         }
+        Ok(name.to_owned())
     }
 
     fn parse_number(&mut self) -> ParseResult<String> {
