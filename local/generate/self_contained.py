@@ -8,14 +8,30 @@ SOURCE = "x-source"
 
 
 def name_of(address: str, schema: dict[str, Any]) -> str:
-    """`schemas/run.v1.json#/$defs/plan` is `RunV1Plan`. A variant is named after its tag, or else its first required field."""
+    """`schemas/run.v1.json#/$defs/plan` is `RunV1Plan`. A variant is named after its tag."""
     file, _, pointer = address.removeprefix("schemas/").partition("#")
     whole, is_variant, _ = pointer.partition("/oneOf/")
     steps = [step for step in whole.split("/") if step not in ("$defs", "properties", "items")]
-    if is_variant:
-        tags = [field["const"] for field in schema["properties"].values() if isinstance(field.get("const"), str)]
-        steps.append((tags or schema["required"])[0])
-    return "".join(word[:1].upper() + word[1:] for word in re.split("[-_. ]", " ".join([file.removesuffix(".json"), *steps])))
+    return joined(file.removesuffix(".json"), *steps, tag_of(schema) if is_variant else "")
+
+
+def tag_of(variant: dict[str, Any]) -> str:
+    """Without a tag, it is the first required field."""
+    tags = [field["const"] for field in variant["properties"].values() if isinstance(field.get("const"), str)]
+    return str((tags or variant["required"])[0])
+
+
+def joined(*parts: str) -> str:
+    return "".join(word[:1].upper() + word[1:] for word in re.split("[-_. ]", " ".join(parts)))
+
+
+def name_variants(components: dict[str, Any]) -> None:
+    """Names those variants of the API's own schemas that contain another object, which openapi-python-client would drop."""
+    for name, schema in list(components.items()):
+        for place, variant in enumerate(schema.get("oneOf", [])):
+            if any("properties" in field for field in variant.get("properties", {}).values()):
+                components[own := joined(name, tag_of(variant))] = variant
+                schema["oneOf"][place] = {"$ref": f"#/components/schemas/{own}"}
 
 
 def for_generators(schema: dict[str, Any]) -> dict[str, Any]:
@@ -62,5 +78,6 @@ def with_copies(api: dict[str, Any], schemas: dict[str, Any]) -> dict[str, Any]:
         return for_generators(fields)
 
     result: dict[str, Any] = rewritten(api, "")
+    name_variants(result["components"]["schemas"])
     result["components"]["schemas"] |= copies
     return result
